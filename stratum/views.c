@@ -127,7 +127,7 @@ bool stratum_next_lines(const struct stratum *stratum, struct stratum_walk *walk
 void stratum_each_line(const struct stratum *stratum, struct now now, stratum_line_visitor *visitor,
                        void *context)
 {
-    for (struct stratum_walk walk = {0}; !walk.is_done;)
+    for (struct stratum_walk walk = {}; !walk.is_done;)
         stratum_next_lines(stratum, &walk, now, visitor, context);
 }
 

@@ -68,7 +68,7 @@ static struct seen_entry *begin_to_announce(struct gossip *gossip, const struct 
     const struct hash256 *id = &share->id;
     struct seen_entry *entry = gossip_seen_find(gossip->seen, id);
     if (entry == NULL) {
-        struct peer_set senders = {0};
+        struct peer_set senders = {};
         // No peer can have announced a share that our miners have just found.
         bool was_announced = !share->is_own && gossip_want_arrived(gossip, id, &senders);
         entry = gossip_seen_add(gossip->seen, id);
@@ -84,7 +84,7 @@ static struct seen_entry *begin_to_announce(struct gossip *gossip, const struct 
 
 void gossip_announce(struct gossip *gossip, const struct new_share *share, struct now now)
 {
-    struct peer_set others = {0};
+    struct peer_set others = {};
     if (gossip->is_quiet && !share->is_own)
         return;
     struct seen_entry *entry = begin_to_announce(gossip, share, now);

@@ -134,7 +134,7 @@ enum found gossip_block_is_awaited(struct gossip *gossip, const struct gossip_pe
 static size_t submit(struct gossip *gossip, struct gossip_block *entry,
                      const struct chain_block *block)
 {
-    struct hash256 hash = {{0}};
+    struct hash256 hash = {};
     if (!entry->is_final)
         hash = sha256_once(block->data, block->size);
     for (size_t i = 0; i < entry->submitted_count; i++) {

@@ -102,7 +102,7 @@ static unsigned take_slot(struct gossip *gossip)
         assert(!peer_set_is_empty(&gossip->dirty));
         gossip_seen_remove_peers(gossip->seen, &gossip->dirty);
         gossip_seen_remove_peers(gossip->ignored, &gossip->dirty);
-        gossip->dirty = (struct peer_set){0};
+        gossip->dirty = (struct peer_set){};
     }
 }
 
@@ -197,7 +197,7 @@ static uint8_t believed_steps(struct gossip *gossip, uint32_t steps)
 static void first(struct gossip *gossip, struct gossip_peer *peer, const struct hash256 *id,
                   uint32_t steps, struct now now)
 {
-    struct peer_set senders = {0};
+    struct peer_set senders = {};
     gossip_want_arrived(gossip, id, &senders);
     struct seen_entry *entry = gossip_seen_add(gossip->seen, id);
     entry->has = senders;

@@ -286,7 +286,7 @@ void gossip_want_ignored(struct gossip *gossip, const struct gossip_peer *peer,
         return;
     peer_set_remove(&announced->to_request, peer->slot);
     if (ignored->copies == GOSSIP_COPIES_MAX)
-        announced->to_request = (struct peer_set){0};
+        announced->to_request = (struct peer_set){};
     if (announced->state == ANNOUNCED_REQUESTED && !is_requested_from(announced, peer))
         return;
     // Remove an id that no peer is left to send, so that its peer has room for other announcements.

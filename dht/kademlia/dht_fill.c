@@ -178,7 +178,7 @@ static bool is_known(struct fill *fill, uint64_t key)
 void dht_fill_add(struct dht *dht, const struct hint *hints, size_t count)
 {
     struct fill *fill = dht->fill;
-    uint8_t taken[BUCKETS] = {0};
+    uint8_t taken[BUCKETS] = {};
     if (fill != NULL)
         count_free_slots(dht);
     for (size_t i = 0; fill != NULL && i < count && fill->count < HINTS_MAX; i++) {

@@ -70,7 +70,7 @@ bool dht_query(struct dht *dht, const struct query *given, struct now now)
     struct query *query = &dht->queries[dht->queries_count];
     const struct routing_node *node =
         given->has_id_start ? routing_table_find_hint(table, &given->to) : NULL;
-    struct rtt unknown = {0};
+    struct rtt unknown = {};
     const struct rtt *rtt = node == NULL ? &unknown : &node->rtt;
     *query = *given;
     query->is_known = node != NULL;

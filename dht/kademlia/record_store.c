@@ -54,7 +54,7 @@ static uint64_t distance_of(const struct record_store *store, const struct hash2
 
 static struct record_counts count_records(struct record_store *store, const struct record_put *put)
 {
-    struct record_counts counts = {0};
+    struct record_counts counts = {};
     uint64_t group = address_group_near(&put->requester).value;
     for (size_t i = 0; i < store->count; i++) {
         struct stored *stored = &store->records[i];

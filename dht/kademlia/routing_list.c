@@ -11,7 +11,7 @@ static_assert(sizeof(struct routing_node) % LINE_SIZE == 0, "nodes share no line
 void routing_list_clear(struct routing_list *list)
 {
     free(list->nodes);
-    *list = (struct routing_list){0};
+    *list = (struct routing_list){};
 }
 
 // All arrays share one allocation, nodes first. The capacity is a multiple of 4, so that the size

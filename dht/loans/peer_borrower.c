@@ -404,7 +404,7 @@ static void recall_lender(const struct peer_borrower *borrower, struct coin_loan
                           struct now now)
 {
     const struct node_id id = borrowing->lost_lender;
-    borrowing->lost_lender = (struct node_id){0};
+    borrowing->lost_lender = (struct node_id){};
     if (!hash_is_zero(&id.hash) && !loan_trust_names(&borrower->trust, &id.hash) &&
         peer_borrower_peer_of(borrower, &id) == 0)
         borrower->config.dial(borrower->config.context, &id, now);
@@ -497,7 +497,7 @@ static void step_coin(struct peer_borrower *borrower, struct coin_loans *borrowi
         search(borrower, borrowing, has_tips, now);
     } else {
         borrowing->want_peers_at = MONO_NEVER;
-        borrowing->lost_lender = (struct node_id){0};
+        borrowing->lost_lender = (struct node_id){};
     }
     if (!borrowing->is_wanted)
         return;
@@ -579,7 +579,7 @@ void peer_borrower_want(struct peer_borrower *borrower, enum coin coin, bool is_
     if (borrowing->standings == NULL)
         borrowing->standings = memory_new(STANDINGS_MAX, sizeof *borrowing->standings);
     borrowing->is_wanted = is_wanted;
-    borrowing->ask_at = (struct mono_time){0};
+    borrowing->ask_at = (struct mono_time){};
     // If borrowing stops and starts again between two steps, the loan survives. The node has
     // dropped its template, though, and must get it again.
     if (borrowing->present != NULL)

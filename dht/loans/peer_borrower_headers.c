@@ -150,7 +150,7 @@ void peer_borrower_send_polls(struct peer_borrower *borrower)
         const struct loan *loan = peer_borrower_find_loan(borrower, COIN_OWN, peer);
         if (loan == NULL || loan->fetch.requested == 0)
             send_request(borrower, peer, &(struct header_fetch){.requested = HEADERS_FEW},
-                         &(struct hash256){{0}});
+                         &(struct hash256){});
     }
     borrower->wants_poll = false;
 }

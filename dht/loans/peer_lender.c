@@ -128,7 +128,7 @@ static void end_loan(struct offer *offer, uint32_t peer)
 {
     for (size_t i = 0; i < LOAN_BORROWERS_MAX; i++) {
         if (offer->borrowers[i].peer == peer)
-            offer->borrowers[i] = (struct loan_slot){0};
+            offer->borrowers[i] = (struct loan_slot){};
     }
 }
 

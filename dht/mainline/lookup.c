@@ -170,7 +170,7 @@ static struct mainline_candidate *better(struct mainline_candidate *a, struct ma
 // Walks over the candidates up to the 8th valid node that has answered.
 static struct lookup_walk walk_nearest(struct mainline_lookup *lookup)
 {
-    struct lookup_walk walk = {0};
+    struct lookup_walk walk = {};
     for (size_t i = 0; i < lookup->count && walk.answered_valid < MAINLINE_NEAREST; i++) {
         struct mainline_candidate *at = &lookup->candidates[i];
         bool is_nearest = walk.answered < MAINLINE_NEAREST;

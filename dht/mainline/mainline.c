@@ -120,7 +120,7 @@ static void round_clear(struct mainline_round *round)
     for (size_t i = 0; i < round->count; i++)
         mainline_lookup_free(round->lookups[i]);
     mainline_found_free(round->found);
-    *round = (struct mainline_round){0};
+    *round = (struct mainline_round){};
 }
 
 void mainline_free(struct mainline *mainline)
@@ -166,7 +166,7 @@ struct mainline_id mainline_info_hash(const struct membership *membership,
 
 struct mainline_id mainline_fixed_info_hash(const struct membership *membership)
 {
-    return mainline_info_hash(membership, &(struct hash256){{0}}, 0);
+    return mainline_info_hash(membership, &(struct hash256){}, 0);
 }
 
 static void send_query(struct mainline *mainline, const struct endpoint *to,

@@ -77,7 +77,7 @@ static bool is_mapping_dropped(const struct own_address *own)
 
 static void update_record(struct network *network, struct now now)
 {
-    dht_set_endpoint(network->dht, &(struct endpoint){0}, now);
+    dht_set_endpoint(network->dht, &(struct endpoint){}, now);
     for (unsigned i = 0; i < 2; i++) {
         if (is_set(&network->addresses[i].current))
             dht_set_endpoint(network->dht, &network->addresses[i].current, now);
@@ -88,7 +88,7 @@ static void publish_unconfirmed(struct network *network, struct own_address *own
                                 const struct endpoint *endpoint, struct now now)
 {
     own->current = *endpoint;
-    own->candidate = (struct endpoint){0};
+    own->candidate = (struct endpoint){};
     own->is_confirmed = false;
     own->failures = 0;
     own->check_at = mono_after(now.mono, RETRY_FIRST_MS);
@@ -215,7 +215,7 @@ void network_vote(void *context, const struct endpoint *teller, const struct end
     keep_vote(own, &vote);
     if (ip_equal(&candidate.address, &own->current.address)) {
         if (is_set(&own->candidate) && has_won(network, own, &candidate.address, now))
-            own->candidate = (struct endpoint){0};
+            own->candidate = (struct endpoint){};
         return;
     }
     if (candidate.port == 0 || ip_equal(&candidate.address, &own->candidate.address) ||
@@ -335,7 +335,7 @@ static void confirm(struct network *network, struct own_address *own, struct now
     own->check_at.ms = now.mono.ms + CHECK_MS;
     if (is_set(&own->candidate)) {
         own->current = own->candidate;
-        own->candidate = (struct endpoint){0};
+        own->candidate = (struct endpoint){};
         update_record(network, now);
         network_announce_record(network, now);
         network_discover_soon(network, now);
@@ -349,7 +349,7 @@ static void give_up(struct network *network, struct own_address *own, struct now
 {
     if (!is_set(&own->candidate))
         own->candidate = own->current; // keep checking it
-    own->current = (struct endpoint){0};
+    own->current = (struct endpoint){};
     update_record(network, now);
     network_announce_record(network, now);
 }

@@ -108,7 +108,7 @@ void network_receive_clock(struct stream *stream, uint32_t seconds, struct now n
         stream->apart_since = now.mono;
     // Our repetitions end, but the peer has yet to see our corrected time.
     if (llabs(stream->ahead_ms) > CLOCK_APART_MS && llabs(ahead_ms) <= CLOCK_APART_MS)
-        stream->sent_tip = (struct hash256){{0}};
+        stream->sent_tip = (struct hash256){};
     stream->has_clock = seconds != 0;
     stream->ahead_ms = ahead_ms;
     stream->apart_ms = now.mono.ms - stream->apart_since.ms >= LASTING_MS ? ahead_ms : 0;

@@ -84,7 +84,7 @@ static void update_standing(struct network *network, struct now now)
         standing.spare_port = network->config.port;
     }
     if (network_has_peer(network))
-        network->answered_at = (struct mono_time){0};
+        network->answered_at = (struct mono_time){};
     mainline_set_standing(network->mainline, &standing, now);
     network->standing_at = mono_after(now.mono, STANDING_MS);
 }

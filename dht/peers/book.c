@@ -196,7 +196,7 @@ struct neighbours {
 
 static struct neighbours find_neighbours(const struct peers *peers, const struct book_node *node)
 {
-    struct neighbours found = {0};
+    struct neighbours found = {};
     for (size_t i = 0; i < peers->book_count; i++) {
         struct book_node *other = &peers->book[i];
         if (peers->book_keys[i].wide.value != node->wide.value ||
@@ -224,7 +224,7 @@ static int compare_u64(const void *a, const void *b)
 static struct book_crowd count_crowd(const struct peers *peers)
 {
     uint64_t groups[PEERS_BOOK_MAX];
-    struct book_crowd crowd = {0};
+    struct book_crowd crowd = {};
     size_t run = 0;
     for (size_t i = 0; i < peers->book_count; i++)
         groups[i] = peers->book_keys[i].wide.value;

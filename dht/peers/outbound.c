@@ -32,7 +32,7 @@ static void count_role(struct outbound_counts *counts, enum peer_role role)
 
 struct outbound_counts outbound_count(const struct peers *peers, struct now now)
 {
-    struct outbound_counts counts = {0};
+    struct outbound_counts counts = {};
     for (size_t i = 0; i < peers->connections_count; i++) {
         const struct connected_peer *connection = &peers->connections[i];
         count_role(&counts, connection->role);

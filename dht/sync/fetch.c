@@ -113,7 +113,7 @@ void sync_fetch_clear(struct sync *sync)
     for (size_t i = 0; i < fetching->count; i++)
         sync_batch_free(fetching->batches[i]);
     sync->chain->proof_free(fetching->proof);
-    *fetching = (struct fetching){0};
+    *fetching = (struct fetching){};
     sync->supply.peer = 0;
     sync->lacks_are_stale = true;
 }
@@ -223,7 +223,7 @@ static void forget_requests(struct sync *sync, struct batch *batch)
 {
     batch->serial = ++sync->last_batch;
     batch->requests = 0;
-    batch->requested = (struct peer_set){{0}};
+    batch->requested = (struct peer_set){};
 }
 
 static void restart(struct sync *sync, struct batch *batch)
@@ -232,7 +232,7 @@ static void restart(struct sync *sync, struct batch *batch)
         forget_added(sync);
     sync_batch_reset(batch, sync->fetching.chain);
     forget_requests(sync, batch);
-    batch->tried = (struct peer_set){{0}};
+    batch->tried = (struct peer_set){};
 }
 
 // Links can also become valid through gossip. A restart removes them from their batch, which may
@@ -296,7 +296,7 @@ void sync_fetch_batch_done(struct sync *sync, struct now now)
 {
     struct fetching *fetching = &sync->fetching;
     struct batch *batch = fetching->batches[0];
-    batch->ended_invalid = (struct peer_set){{0}};
+    batch->ended_invalid = (struct peer_set){};
     sync_supply_batch_done(sync, batch);
     update_confirmed(fetching);
     fetching->progress_at = now.mono;
@@ -384,8 +384,8 @@ static void request_batch(struct sync *sync, struct batch *batch, struct sync_pe
 // No peer is left to ask for the batch. All may be asked again after a pause.
 static void end_round(struct sync *sync, struct batch *batch, struct now now)
 {
-    batch->tried = (struct peer_set){{0}};
-    batch->suspected = (struct peer_set){{0}};
+    batch->tried = (struct peer_set){};
+    batch->suspected = (struct peer_set){};
     batch->round_at = mono_after(now.mono, ROUND_MS);
     // The first round decides nothing, so that further peers have time to connect.
     if (++batch->rounds > 1 && starts_from_base(sync, batch, now))
@@ -615,7 +615,7 @@ static void end_stage(struct sync *sync, struct batch *batch, const struct sync_
             sync_choice_avoid(&sync->peers[i], AVOID_OVERTAKEN_MS, now);
     }
     forget_requests(sync, batch);
-    batch->tried = (struct peer_set){{0}};
+    batch->tried = (struct peer_set){};
     if (batch->stage == BATCH_WANTS_BODIES)
         sync_batch_list_shares(batch, &sync->fetching);
     else if (batch->stage == BATCH_WANTS_SHARES)

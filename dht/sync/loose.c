@@ -36,7 +36,7 @@ static bool is_catching_up(const struct sync *sync, struct now now)
 static void end_turn(struct sync *sync)
 {
     free(sync->loose.ids);
-    sync->loose = (struct loose){0};
+    sync->loose = (struct loose){};
 }
 
 static bool may_begin(const struct sync *sync, const struct sync_peer *peer, struct now now)

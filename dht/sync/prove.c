@@ -84,7 +84,7 @@ void sync_prove_clear(struct sync *sync)
         sync->chain->proof_free(proving->proof);
     buffer_clear(&proving->remainder);
     buffer_clear(&proving->headers);
-    *proving = (struct proving){0};
+    *proving = (struct proving){};
 }
 
 // Drops the proof without a penalty, and lets other claims go first.

@@ -329,7 +329,7 @@ void sync_peer_closed(struct sync *sync, uint32_t number, struct now now)
     sync_fetch_forget_peer(sync, peer);
     sync_lack_forget_peer(sync, number, now);
     sync_loose_forget_peer(sync, number);
-    *peer = (struct sync_peer){0};
+    *peer = (struct sync_peer){};
     sync->peers_count--;
     if (sync->peers_count == 0) {
         sync_fetch_clear(sync);

@@ -7,7 +7,7 @@ struct address_group address_group(const struct ip *address, unsigned bits_ipv4,
 {
     assert(bits_ipv4 <= 32 && bits_ipv6 <= 56);
     if (address->family == IP_NONE)
-        return (struct address_group){0};
+        return (struct address_group){};
     unsigned bits = address->family == IP_V4 ? bits_ipv4 : bits_ipv6;
     const uint8_t *at = address->bytes;
     uint64_t prefix = (uint64_t)at[0] << 48 | (uint64_t)at[1] << 40 | (uint64_t)at[2] << 32 |
@@ -58,7 +58,7 @@ void endpoint_write(const struct endpoint *endpoint, struct buffer *out)
 
 struct endpoint endpoint_read(struct reader *reader, enum ip_family family)
 {
-    uint8_t bytes[16] = {0};
+    uint8_t bytes[16] = {};
     read_bytes(reader, bytes, family == IP_V4 ? 4 : 16);
     return (struct endpoint){family == IP_V4 ? ip_v4(bytes) : ip_v6(bytes), read_u16(reader)};
 }

@@ -280,7 +280,7 @@ void noise_derive(const struct noise_handshake *handshake, const char *label,
 // 4.2 REKEY: the new key is the first 32 bytes of zeros encrypted with nonce 2^64 - 1.
 void noise_rekey(uint8_t key[NOISE_KEY_SIZE])
 {
-    static const uint8_t zeros[NOISE_KEY_SIZE] = {0};
+    static const uint8_t zeros[NOISE_KEY_SIZE] = {};
     uint8_t nonce[12];
     uint8_t sealed[NOISE_KEY_SIZE + NOISE_TAG_SIZE];
     noise_nonce(UINT64_MAX, nonce);

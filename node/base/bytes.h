@@ -127,7 +127,7 @@ struct buffer buffer_init(size_t size_max);
 struct buffer buffer_init_fixed(void *array, size_t capacity);
 // A buffer with an array of its own, which lasts until the end of the block. The array is zeroed,
 // so this is for small sizes.
-#define BUFFER_ON_STACK(capacity) buffer_init_fixed((uint8_t[capacity]){0}, capacity)
+#define BUFFER_ON_STACK(capacity) buffer_init_fixed((uint8_t[capacity]){}, capacity)
 // Frees its own memory and leaves an empty buffer of the same kind. Accepts a zeroed struct.
 void buffer_clear(struct buffer *buffer);
 // Clears the content and the failure, keeps the memory.

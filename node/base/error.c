@@ -32,7 +32,7 @@ bool error_set_list(struct error *error, const char *format, va_list arguments)
 
 struct error error_make(const char *format, ...)
 {
-    struct error error = {0};
+    struct error error = {};
     va_list arguments;
     va_start(arguments, format);
     error_set_list(&error, format, arguments);

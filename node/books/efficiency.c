@@ -138,7 +138,7 @@ static void pass_time(struct efficiency_tally *tally, int64_t ms)
     tally->hour_ms += ms < EFFICIENCY_HOURS * HOUR_MS ? ms : EFFICIENCY_HOURS * HOUR_MS;
     for (; tally->hour_ms >= HOUR_MS; tally->hour_ms -= HOUR_MS) {
         memmove(hours + 1, hours, (EFFICIENCY_HOURS - 1) * sizeof(*hours));
-        hours[0] = (struct efficiency_counts){{0}};
+        hours[0] = (struct efficiency_counts){};
     }
 }
 
@@ -159,14 +159,14 @@ static void load(struct efficiency_book *book, enum coin coin, struct now now)
 {
     const uint8_t key = (uint8_t)coin;
     struct efficiency_tally *tally = &book->coins[coin];
-    struct wall_time saved_at = {0};
+    struct wall_time saved_at = {};
     struct buffer value = buffer_init(SIZE_MAX);
     if (record_get(book->store, RECORD_EFFICIENCY, (struct bytes_view){&key, 1}, &value) ==
         FOUND_YES) {
         struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
         record_fields(&codec, tally, &saved_at);
         if (!codec_is_ok(&codec))
-            *tally = (struct efficiency_tally){0};
+            *tally = (struct efficiency_tally){};
         else if (now.wall.ms > saved_at.ms)
             pass_time(tally, now.wall.ms - saved_at.ms);
     }

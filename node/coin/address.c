@@ -269,7 +269,7 @@ static enum address_result decode_cash(const struct chain_params *params, const 
 enum address_result address_decode(const struct chain_params *params, const char *text, size_t size,
                                    struct script *script)
 {
-    *script = (struct script){0};
+    *script = (struct script){};
     if (size == 0)
         return ADDRESS_EMPTY;
     if (params->cashaddr_prefix != NULL)
@@ -283,7 +283,7 @@ enum address_result address_decode(const struct chain_params *params, const char
             return ADDRESS_OTHER_CHAIN;
         enum address_result witness = decode_witness(&bech32, script);
         if (witness != ADDRESS_OK)
-            *script = (struct script){0};
+            *script = (struct script){};
         return witness;
     }
     // The prefix alone is ambiguous: Litecoin has base58 addresses that begin with "LTC1".

@@ -40,7 +40,7 @@ enum base58_result base58check_decode(const char *text, size_t text_size, uint8_
                                       size_t payload_size)
 {
     assert(payload_size <= BASE58_PAYLOAD_MAX);
-    uint8_t raw[RAW_MAX] = {0};
+    uint8_t raw[RAW_MAX] = {};
     size_t raw_size = payload_size + CHECKSUM_SIZE;
     bool fits = true;
     for (size_t i = 0; i < text_size; i++) {

@@ -203,7 +203,7 @@ static enum template_result build_trees(struct template_parse *parse)
     assert(is_built); // LIMIT_TEMPLATE_TXS and a coinbase are at most 2^MERKLE_BRANCH_MAX leaves
     // SHA256d(witness root || nonce) with a nonce of zeros; the coinbase's own leaf is also zero
     // (BIP 141).
-    struct hash256 halves[2] = {{{0}}};
+    struct hash256 halves[2] = {};
     halves[0] = merkle_branch_root(&witness_branch, &halves[1]);
     sha256d_64((const uint8_t *)halves, &made->witness_commitment);
     free(leaves);

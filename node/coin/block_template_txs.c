@@ -13,7 +13,7 @@ void template_txs_clear(struct template_txs *txs)
     free(txs->has_fee);
     free(txs->parents);
     free(txs->parents_end);
-    *txs = (struct template_txs){0};
+    *txs = (struct template_txs){};
 }
 
 uint64_t template_txs_size(struct json_value array, const bool *is_kept)
@@ -149,7 +149,7 @@ enum template_result template_txs_read(struct json_value array, const bool *is_k
                                        const struct chain_params *params, struct template_txs *out,
                                        const char **field)
 {
-    *out = (struct template_txs){0};
+    *out = (struct template_txs){};
     *field = "transactions";
     size_t count = json_size(array);
     if (!json_is_array(array))

@@ -87,7 +87,7 @@ enum cashaddr_result cashaddr_decode(const char *prefix, const char *text, size_
 void cashaddr_encode(const char *prefix, const struct cashaddr *cashaddr, char *out,
                      size_t capacity)
 {
-    uint8_t values[VALUES_MAX] = {0};
+    uint8_t values[VALUES_MAX] = {};
     size_t count = bech32_from_bytes(cashaddr->payload, cashaddr->size, values) + CHECKSUM_SIZE;
     assert(strlen(prefix) + 1 + count < capacity);
     uint64_t checksum = polymod(prefix, values, count) ^ VALID_STATE;

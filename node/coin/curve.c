@@ -133,7 +133,7 @@ static inline struct wide fold(struct wide x)
 
 static struct u256 field_multiply(struct u256 a, struct u256 b)
 {
-    struct wide row0 = multiply_add(a, b.limbs[0], (struct wide){0});
+    struct wide row0 = multiply_add(a, b.limbs[0], (struct wide){});
     struct wide row1 = multiply_add(a, b.limbs[1], row0);
     struct wide row2 = multiply_add(a, b.limbs[2], row1);
     struct wide row3 = multiply_add(a, b.limbs[3], row2);
@@ -304,7 +304,7 @@ void ellswift_encode(const struct curve_x *x, const struct env *env, struct ells
 bool ellswift_shared(const uint8_t secret[CURVE_SECRET_SIZE], const struct curve_x *peer,
                      const struct ellswift_sides *sides, struct hash256 *shared)
 {
-    struct curve_x x = {{0}};
+    struct curve_x x = {};
     bool is_valid = curve_shared(secret, peer, &x);
     struct sha256 sha = sha256_init_tagged("bip324_ellswift_xonly_ecdh");
     sha256_update(&sha, sides->initiator->bytes, sizeof sides->initiator->bytes);

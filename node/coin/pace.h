@@ -21,7 +21,7 @@ struct pace {
     bool stays_slow;    // the branch has passed the day with slow blocks, and never gets a U
 };
 
-#define PACE_USUAL ((struct pace){0})
+#define PACE_USUAL ((struct pace){})
 
 // True from U on, and on a branch that stays slow.
 static inline bool pace_is_set(struct pace pace)

@@ -115,7 +115,7 @@ static void summarize(const struct tx_parts *parts, uint8_t flags, struct tx_sum
 
 bool tx_read(struct reader *reader, struct tx_summary *summary)
 {
-    *summary = (struct tx_summary){0};
+    *summary = (struct tx_summary){};
     struct tx_parts parts = {.start = reader->at};
     read_view(reader, VERSION_SIZE);
     uint8_t flags = read_flags(reader);

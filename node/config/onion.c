@@ -47,7 +47,7 @@ bool config_warn_of_onions(struct config_reader *reader)
                 {"upstream-url", has_onion(&config->upstream_url)},
                 {"notify", has_onion_receiver(&config->notify)},
                 {"otlp-url", is_onion(config->otlp_url)}};
-    struct error names = {0};
+    struct error names = {};
     for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
         if (keys[i].has_onion)
             error_append(&names, "%s%s", error_is_set(&names) ? ", " : "", keys[i].name);

@@ -45,7 +45,7 @@ const struct config_topic config_topics[] = {
                  "shoal node --pool bitcoincash --proxy socks5://127.0.0.1:9050 \\\n"
                  "    --seed seed.example.org:8400\n",
      .settings = {"proxy", "seed"}},
-    {0},
+    {},
 };
 
 static bool has_word(const char *text, const char *word)

@@ -149,7 +149,7 @@ static bool open_file(struct data_store *data, const struct data_store_options *
 static bool change_pool(struct data_store *data, const struct data_store_options *options,
                         const struct store_lmdb_options *lmdb, struct error *error)
 {
-    struct hash256 stored = {{0}};
+    struct hash256 stored = {};
     enum found found = stored_pool_read(data->store, &stored);
     if (found == FOUND_LATER)
         return true; // sharechain_load reads it again, and refuses the start

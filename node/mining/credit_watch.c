@@ -24,7 +24,7 @@ static int64_t levels_since(const struct credit_watch *watch, struct level level
 
 static int64_t present_slot(const struct credit_watch *watch)
 {
-    return levels_since(watch, (struct level){0}) / CREDIT_SLOT_LEVELS;
+    return levels_since(watch, (struct level){}) / CREDIT_SLOT_LEVELS;
 }
 
 static int64_t age_of(const struct credit_watch *watch, const struct credit_sample *sample)

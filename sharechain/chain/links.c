@@ -232,7 +232,7 @@ static void script_key(const struct script *script, bool is_aux, struct hash256 
 {
     // Most scripts fit and need no hash. The last byte tells the chains and sizes apart.
     if (script->size < sizeof(key->bytes)) {
-        *key = (struct hash256){{0}};
+        *key = (struct hash256){};
         memcpy(key->bytes, script->bytes, script->size);
         key->bytes[sizeof(key->bytes) - 1] = (uint8_t)(script->size | (is_aux ? 0x80 : 0));
         return;
@@ -284,7 +284,7 @@ uint32_t script_index(struct sharechain *chain, const struct script *script, boo
 void window_clear(struct window *window)
 {
     free(window->weights);
-    *window = (struct window){0};
+    *window = (struct window){};
 }
 
 static void window_fit_scripts(struct window *window, size_t scripts_count)
@@ -372,7 +372,7 @@ static void plan_slot_clear(struct plan_slot *slot)
 {
     payout_plan_release(slot->plan);
     payout_plan_release(slot->aux_plan);
-    *slot = (struct plan_slot){0};
+    *slot = (struct plan_slot){};
 }
 
 const struct plan_slot *window_plans(struct sharechain *chain, struct link *epoch,

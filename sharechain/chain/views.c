@@ -64,7 +64,7 @@ bool sharechain_link_at(const struct sharechain *chain, uint32_t height, struct 
 struct u256 sharechain_link_weight(const struct sharechain *chain, const struct hash256 *id)
 {
     const struct link *link = find_entry_link(chain, id);
-    struct u256 weight = {{0}};
+    struct u256 weight = {};
     if (link != NULL && link->parent != NULL)
         weight = entry_weight(chain, link->entry);
     return weight;

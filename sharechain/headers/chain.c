@@ -12,7 +12,7 @@
 #define TIME_WARP_BIP54_S 7200
 #define TIME_WARP_BIP94_S 600
 
-const struct hash256 header_pow_checked = {{0}};
+const struct hash256 header_pow_checked = {};
 
 // A header whose parent is not checked yet. It is in three places: the map by id, the ring of
 // headers with the same missing parent, and the queue of all waiting headers by age.

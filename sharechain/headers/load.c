@@ -140,7 +140,7 @@ bool header_chain_load(struct header_chain *chain)
          first -= HEADER_PAGE_HEIGHTS) {
         header_index_cut(chain->index, --pages);
         header_cache_sweep(chain, INT64_MAX);
-        chain->cache->lost = (struct hash256){{0}};
+        chain->cache->lost = (struct hash256){};
     }
     return found != FOUND_LATER && load_from(chain, first, true);
 }

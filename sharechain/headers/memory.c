@@ -32,7 +32,7 @@ void header_cache_add(const struct header_chain *chain, struct header_node *node
     if (node != chain->anchor && node->height < cache->lowest)
         cache->lowest = node->height;
     if (hash_equal(&node->id, &cache->lost))
-        cache->lost = (struct hash256){{0}};
+        cache->lost = (struct hash256){};
 }
 
 static enum found read_from(const struct header_chain *chain, int64_t lowest,

@@ -58,7 +58,7 @@ enum header_form header_store_parse(const struct header_chain *chain, struct byt
 {
     bool has_pace = record.size > HEADER_SIZE && record.data[record.size - 1] == PACE_MARK;
     struct reader reader = reader_init(record.data, record.size - has_pace);
-    uint8_t work[32] = {0};
+    uint8_t work[32] = {};
     uint32_t u = has_pace ? read_u32(&reader) : 0;
     node->pace = (struct pace){u == STAYS_SLOW ? 0 : u, u == STAYS_SLOW};
     read_bytes(&reader, node->bytes, HEADER_SIZE);

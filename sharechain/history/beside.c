@@ -91,7 +91,7 @@ enum found sharechain_other_begin(struct sharechain *chain, const struct sharech
     home->handed_to = 0;
     other->last_record = (uint64_t)++home->generation_last << GENERATION_SHIFT;
     segments_make(other, chain, home->common_height, start->serial);
-    sharechain_other_set_used(chain, (struct wall_time){0});
+    sharechain_other_set_used(chain, (struct wall_time){});
     return FOUND_YES;
 }
 

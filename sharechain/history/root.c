@@ -19,7 +19,7 @@ static void write_root(const struct sharechain *chain, struct buffer *out)
     write_bytes(out, work, sizeof(work));
     write_u32(out, chain->below->time);
     write_bytes(out, chain->root->tip->id.bytes, 32);
-    write_bytes(out, (uint8_t[UNUSED_SIZE]){0}, UNUSED_SIZE);
+    write_bytes(out, (uint8_t[UNUSED_SIZE]){}, UNUSED_SIZE);
     write_u32(out, chain->home->serial_last);
     write_u32(out, (uint32_t)chain->old_segments_count);
     for (size_t i = 0; i < chain->old_segments_count; i++) {
@@ -154,7 +154,7 @@ static bool read_root(struct sharechain *chain, struct reader *reader, struct ro
 
 static enum found restore_root(struct sharechain *chain, struct reader *reader)
 {
-    struct root_spec spec = {0};
+    struct root_spec spec = {};
     if (!read_root(chain, reader, &spec))
         return FOUND_NO;
     spec.serial = old_serial(chain, spec.height);

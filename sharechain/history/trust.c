@@ -90,7 +90,7 @@ static void early_clear(struct sharechain *chain)
 void trust_clear(struct sharechain *chain)
 {
     early_clear(chain);
-    chain->trust = (struct trust){0};
+    chain->trust = (struct trust){};
 }
 
 // Drops inclusions by removed links. Above whole_from none are left to keep.

@@ -62,7 +62,7 @@ void trail_add(struct trail *trail, const struct skeleton_walk *walk)
 void trail_clear(struct trail *trail)
 {
     free(trail->links);
-    *trail = (struct trail){0};
+    *trail = (struct trail){};
 }
 
 void trail_trim(struct trail *trail, uint32_t height)

@@ -45,7 +45,7 @@ static inline void mix_lanes(uint64_t lanes[LANES], const uint8_t *bytes, size_t
     for (; size >= BLOCK_SIZE; bytes += BLOCK_SIZE, size -= BLOCK_SIZE)
         mix_block(lanes, bytes);
     if (size > 0) {
-        uint8_t last[BLOCK_SIZE] = {0};
+        uint8_t last[BLOCK_SIZE] = {};
         memcpy(last, bytes, size);
         mix_block(lanes, last);
     }
@@ -87,7 +87,7 @@ static bool is_slight(uint64_t difference)
 static bool has_slight_change(struct bytes_view bytes, size_t lane, uint64_t end, uint64_t required)
 {
     for (size_t block = (bytes.size + BLOCK_SIZE - 1) / BLOCK_SIZE; block-- > 0;) {
-        uint8_t padded[sizeof(uint64_t)] = {0};
+        uint8_t padded[sizeof(uint64_t)] = {};
         size_t offset = block * BLOCK_SIZE + lane * sizeof padded;
         size_t left = offset < bytes.size ? bytes.size - offset : 0;
         if (left > 0)

@@ -119,7 +119,7 @@ static int open_tables(struct lmdb_env *env, uint32_t schema)
 
 static int open_file(struct lmdb_env *out, const char *path, uint64_t map_size, uint32_t schema)
 {
-    MDB_envinfo info = {0};
+    MDB_envinfo info = {};
     *out = (struct lmdb_env){.env = NULL};
     int result = mdb_env_create(&out->env);
     if (result == 0)
@@ -194,7 +194,7 @@ int lmdb_library_write(struct lmdb_env *env, const struct store_entry *first,
 uint64_t lmdb_library_count(const struct lmdb_env *env, enum store_table table)
 {
     MDB_txn *txn;
-    MDB_stat stat = {0};
+    MDB_stat stat = {};
     if (mdb_txn_begin(env->env, NULL, MDB_RDONLY, &txn) == 0)
         (void)finish(txn, mdb_stat(txn, env->tables[table], &stat));
     return stat.ms_entries;

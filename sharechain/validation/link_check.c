@@ -216,7 +216,7 @@ static void inclusion_add(struct sharechain *chain, const struct hash256 *id,
 static struct link *link_new(struct sharechain *chain, struct entry *entry, uint32_t time,
                              const struct body *body)
 {
-    struct credit_list list = {0};
+    struct credit_list list = {};
     struct link *anchor = entry->anchor;
     struct link *link = memory_new(1, sizeof(*link) + body->count * sizeof(struct inclusion));
     if (!trusts_body(chain, anchor))
@@ -438,7 +438,7 @@ void loose_restore(struct sharechain *chain, struct link *former)
     struct link *best = chain->best;
     uint32_t fork_height = former == NULL ? 0 : link_common_ancestor(former, best)->height;
     int64_t lowest = best->height - branch_reach(chain->pool);
-    struct link_stack stack = {0};
+    struct link_stack stack = {};
     stack_push(&stack,
                lowest > chain->root->height ? best_at(chain, (uint32_t)lowest) : chain->root);
     while (stack.count > 0) {

@@ -50,7 +50,7 @@ void waiting_add(struct sharechain *chain, struct waiter *waiter, enum wait_kind
 }
 
 // All objects that wait for the disk are in one list.
-static const struct hash256 disk_key = {{0}};
+static const struct hash256 disk_key = {};
 
 void waiting_add_disk(struct sharechain *chain, struct waiter *waiter)
 {

@@ -179,7 +179,7 @@ static void write_options(const struct stratum_config *config, const struct line
     const struct aux_chain *aux = config->aux_chain;
     struct login_fields fields;
     login_fields_parse(&(struct line_value){.kind = LINE_ABSENT}, password,
-                       (struct login_chains){config->chain, aux}, (struct login_cuts){0}, &fields);
+                       (struct login_chains){config->chain, aux}, (struct login_cuts){}, &fields);
     bool has_aux = aux != NULL && (strcasecmp(fields.aux, "none") == 0 ||
                                    address_decode(&aux->params, fields.aux, strlen(fields.aux),
                                                   &fields.options.aux) == ADDRESS_OK);

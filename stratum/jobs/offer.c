@@ -103,7 +103,7 @@ void offer_work(struct stratum *stratum, struct stratum_feed *feed, bool is_clea
 void offer_restore(struct stratum *stratum)
 {
     struct walk_step step;
-    for (struct stratum_walk walk = {0}; !walk.is_done;) {
+    for (struct stratum_walk walk = {}; !walk.is_done;) {
         walk_list(stratum, &walk, &step);
         extend_queue(stratum, step.channels, step.count, offer);
     }

@@ -40,7 +40,7 @@ void rank_prefetch(const struct channel *channel)
 static void sort_by_digit(const struct ranked *from, struct ranked *to, size_t count,
                           unsigned shift)
 {
-    size_t places[DIGITS + 1] = {0};
+    size_t places[DIGITS + 1] = {};
     for (size_t i = 0; i < count; i++)
         places[(from[i].key >> shift) % DIGITS + 1]++;
     for (size_t digit = 1; digit < DIGITS; digit++)

@@ -101,7 +101,7 @@ static bool read_aux(const struct channel *channel, struct login *login, struct 
 // True if a user name has no address of the auxiliary chain, or that of the channel.
 static bool is_own_aux(const struct channel *channel, const char *text)
 {
-    struct script aux = {0};
+    struct script aux = {};
     if (text[0] == '\0')
         return true;
     address_decode(aux_params(channel), text, strlen(text), &aux);

@@ -187,7 +187,7 @@ static void describe_share(const struct channel *channel, const struct submit *s
                            const struct hash256 *hash, struct stratum_share *share)
 {
     const struct job *job = submit->sent.job;
-    share->channel = channel != NULL ? channel->id : (struct channel_id){0};
+    share->channel = channel != NULL ? channel->id : (struct channel_id){};
     share->user = channel != NULL && submit->user != NULL ? submit->user->text : "";
     share->owner = job->work->owner;
     share->payee = &job->payee;

@@ -45,7 +45,7 @@ static void crypt_short(const uint8_t *in, size_t size, const uint8_t stream[STR
 static void make_mac(const uint8_t *sealed, size_t size, const uint8_t stream[STREAM_SIZE],
                      uint8_t mac[V2_NOISE_MAC_SIZE])
 {
-    uint8_t covered[SHORT_MAX + 16] = {0};
+    uint8_t covered[SHORT_MAX + 16] = {};
     size_t padded = (size + 15) / 16 * 16;
     memcpy(covered, sealed, size);
     covered[padded + 8] = (uint8_t)size;

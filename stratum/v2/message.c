@@ -378,7 +378,7 @@ static void describe_field(struct json_writer *writer, const char *name, enum ki
     const struct v2_optional_u32 *option = at;
     char hex[65];
     if (kind == U8 || kind == U16 || kind == U32 || kind == U64) {
-        uint8_t wire[8] = {0};
+        uint8_t wire[8] = {};
         struct buffer number = buffer_init_fixed(wire, sizeof(wire));
         write_field(&number, kind, at);
         json_write_u64(writer, name, read_u64(&(struct reader){wire, .left = sizeof(wire)}));

@@ -66,7 +66,7 @@ static void mix_shared(struct symmetric *state, const uint8_t secret[CURVE_SECRE
 }
 
 // Each key seals once, so all nonces are 0.
-static const uint8_t nonce[crypto_aead_chacha20poly1305_IETF_NPUBBYTES] = {0};
+static const uint8_t nonce[crypto_aead_chacha20poly1305_IETF_NPUBBYTES] = {};
 
 static void seal(struct symmetric *state, const void *plain, size_t size, uint8_t *out)
 {

@@ -57,7 +57,7 @@ void block_clear(struct block *block)
 {
     free(block->by_ancestry);
     free(block->txs);
-    *block = (struct block){0};
+    *block = (struct block){};
 }
 
 const struct tx_view *block_tx_to_connect(const struct block *block, size_t i)
@@ -154,7 +154,7 @@ static void hash_commitment(struct hash256 *wtxids, size_t count, const uint8_t 
                             struct hash256 *commitment)
 {
     uint8_t pair[64];
-    wtxids[0] = (struct hash256){0};
+    wtxids[0] = (struct hash256){};
     struct hash256 root = merkle_root(wtxids, count);
     memcpy(pair, root.bytes, 32);
     memcpy(pair + 32, nonce, 32);

@@ -117,7 +117,7 @@ void generator_find_funds(struct generator *generator, const struct chain *chain
                           const struct mempool *mempool)
 {
     memset(generator->purses, 0, sizeof generator->purses);
-    struct coins_walk walk = {0};
+    struct coins_walk walk = {};
     struct unspent_output coin;
     while (coins_next(chain_coins(chain), &walk, &coin)) {
         struct purse purse = {walk.txid, walk.index, coin.amount};
@@ -292,7 +292,7 @@ size_t generator_fill(struct generator *generator, const struct chain *chain,
                       struct mempool *mempool, size_t count, size_t size)
 {
     size_t remainder = size - UNPADDED_SIZE; // for the padding and its length
-    struct plan plan = {.purses = {0},       // which has a bare script
+    struct plan plan = {.purses = {},        // which has a bare script
                         .purses_count = 1,
                         .padding = remainder - (remainder <= 0xfd      ? 1
                                                 : remainder <= 0x10002 ? 3

@@ -77,7 +77,7 @@ static int run_server(struct net_loop *loop, struct daemon *daemon,
     log_event(daemon->env->log, LOG_INFO, "rpc", "listening", LOG_TEXT("address", settings->bind),
               LOG_U64("port", http_port(http)), LOG_TEXT("chain", daemon->options.params->name),
               LOG_NUMBER("hashes_per_block", daemon_hashes_per_block(daemon)));
-    const struct timespec at_once = {0};
+    const struct timespec at_once = {};
     while (!daemon->is_stopping && sigtimedwait(signals, NULL, &at_once) <= 0)
         run_for_a_tick(loop);
     for (int i = 0; i < GOODBYE_TICKS && http_is_answering(http); i++)

@@ -72,7 +72,7 @@ void rpc_fail(struct rpc_call *call, enum rpc_code code, const char *format, ...
 
 struct json_value rpc_param(const struct rpc_call *call, size_t i, const char *name)
 {
-    struct json_value value = {0};
+    struct json_value value = {};
     if (json_is_array(call->params)) {
         value = json_first(call->params);
         for (; i > 0 && json_exists(value); i--)
@@ -80,7 +80,7 @@ struct json_value rpc_param(const struct rpc_call *call, size_t i, const char *n
     } else if (json_is_object(call->params)) {
         value = json_get(call->params, name);
     }
-    return json_is_present(value) ? value : (struct json_value){0};
+    return json_is_present(value) ? value : (struct json_value){};
 }
 
 bool rpc_param_hash(struct rpc_call *call, size_t i, const char *name, struct hash256 *hash)

@@ -121,7 +121,7 @@ void rpc_devfault(struct rpc_call *call)
 {
     struct fault *fault = &call->daemon->fault;
     char name[FAULT_METHOD_SIZE] = "";
-    struct fault wanted = {0};
+    struct fault wanted = {};
     bool is_named = json_to_text(rpc_param(call, 0, "fault"), name, sizeof name);
     if (!is_named || !fault_from_text(name, &wanted.kind)) {
         rpc_fail(call, RPC_INVALID_PARAMETER, "fault must be one of %s", FAULT_CHOICES);

@@ -143,7 +143,7 @@ static bool load_records(struct block_file *store, const struct loading *loading
 static bool check_head(struct block_file *store, const struct loading *loading)
 {
     uint8_t expected[HEAD_SIZE];
-    uint8_t head[HEAD_SIZE] = {0};
+    uint8_t head[HEAD_SIZE] = {};
     memcpy(expected, MAGIC, MAGIC_SIZE);
     memcpy(expected + MAGIC_SIZE, loading->options->genesis, HEADER_SIZE);
     ssize_t got = read_all(store->file, head, HEAD_SIZE, 0);
@@ -179,7 +179,7 @@ struct block_file *block_file_open(const struct store_options *options, struct s
     char path[STORE_PATH_SIZE];
     struct loading loading = {path, options, report, error};
     struct block_file *store = memory_new(1, sizeof *store);
-    *report = (struct store_report){0};
+    *report = (struct store_report){};
     store->file = -1;
     int size = snprintf(path, sizeof path, "%s/blocks.dat", options->directory);
     if (size < 0 || (size_t)size >= sizeof path) {

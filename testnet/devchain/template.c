@@ -126,7 +126,7 @@ void template_build_empty(const struct chain *chain, const struct block_entry *p
 void template_clear(struct template *template)
 {
     free(template->txs);
-    *template = (struct template){0};
+    *template = (struct template){};
 }
 
 void template_longpoll_id(const struct chain *chain, const struct mempool *mempool,

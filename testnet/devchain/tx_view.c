@@ -49,7 +49,7 @@ bool tx_inputs_next(struct tx_inputs *walk, struct tx_input *input)
     if (walk->left == 0)
         return false;
     walk->left--;
-    *input = (struct tx_input){0};
+    *input = (struct tx_input){};
     read_bytes(&walk->inputs, input->txid.bytes, sizeof input->txid.bytes);
     input->index = read_u32(&walk->inputs);
     input->script_size = read_varint(&walk->inputs);

@@ -37,7 +37,7 @@ void channel_set_job(struct device_channel *channel, struct device_job *job)
     if (!channel->keeps_counter)
         channel->counter = 0;
     drop_unit(channel);
-    *job = (struct device_job){0};
+    *job = (struct device_job){};
 }
 
 void channel_set_version_mask(struct device_channel *channel, uint32_t mask)

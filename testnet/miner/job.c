@@ -84,7 +84,7 @@ bool device_job_read(struct device_job *job, struct json_value params, const cha
 {
     struct json_value values[PARAMS_COUNT];
     size_t count = 0;
-    *job = (struct device_job){0};
+    *job = (struct device_job){};
     for (struct json_value v = json_first(params); json_exists(v); v = json_next(v)) {
         if (count < PARAMS_COUNT)
             values[count++] = v;
@@ -102,7 +102,7 @@ void device_job_clear(struct device_job *job)
 {
     free(job->coinbase1);
     free(job->coinbase2);
-    *job = (struct device_job){0};
+    *job = (struct device_job){};
 }
 
 void device_job_header(const struct device_job *job, const struct extranonce *extranonce,

@@ -127,7 +127,7 @@ static bool check_users(const struct miner_settings *settings, struct error *err
 enum options_result settings_read(int argc, char *const *argv, struct miner_settings *settings,
                                   struct error *error)
 {
-    *settings = (struct miner_settings){0};
+    *settings = (struct miner_settings){};
     enum options_result result = options_parse(&settings_options, argc, argv, settings, error);
     if (result != OPTIONS_OK)
         return result;

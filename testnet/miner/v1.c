@@ -102,7 +102,7 @@ static void begin(struct miner_client *client, struct wall_time, int64_t now_us)
 {
     bool has_wish = client->settings->version_mask != 0;
     client->channels[0].version_mask = 0;
-    client->channels[0].extranonce_next = (struct extranonce){0};
+    client->channels[0].extranonce_next = (struct extranonce){};
     client->channels[0].target_next =
         target_from_difficulty(1, pow_algorithm(client->settings->pow));
     v1_enter(client, has_wish ? V1_CONFIGURING : V1_SUBSCRIBING, now_us);

@@ -19,7 +19,7 @@ static void error_text(struct json_value error, char *out, size_t capacity)
     char text[POOL_TEXT_MAX] = "";
     int64_t code = 0;
     struct json_value words = error;
-    struct json_value number = {0};
+    struct json_value number = {};
     if (json_is_array(error)) {
         number = json_first(error);
         words = json_next(number);

@@ -119,7 +119,7 @@ static void print_cost(struct bench *bench, const char *what, struct cost cost, 
 
 static struct cost ask_all_pages(struct bench_pool *pool, const char *document, size_t rounds)
 {
-    struct cost cost = {0};
+    struct cost cost = {};
     struct document_call call;
     for (size_t round = 0; round < rounds; round++) {
         for (unsigned from = 0; from < ADDRESSES;
@@ -136,7 +136,7 @@ static struct cost ask_all_pages(struct bench_pool *pool, const char *document, 
 // The node's clock stands still, so this is the burst of the visitors' budget.
 static struct cost flood(struct bench_pool *pool)
 {
-    struct cost cost = {0};
+    struct cost cost = {};
     for (size_t i = 0; i < FLOOD_REQUESTS; i++) {
         struct document_call call;
         document_call_init(&call, document_find("breakdown"), API_PUBLIC);
@@ -151,7 +151,7 @@ static struct cost save_own(struct bench_pool *pool)
 {
     struct books *books = &pool->node.books;
     struct now now = net_loop_now(books->loop);
-    struct cost cost = {0};
+    struct cost cost = {};
     struct breakdown saved;
     for (uint32_t i = 0; i < ADDRESSES; i++) {
         const struct script payout = maker_script(i);

@@ -82,7 +82,7 @@ static void flood_once(int fd, struct miner_client *client)
         .channels = 1,
         .version_mask = 0x1fffe000};
     const struct env env = {.random = random_system};
-    struct stats stats = {0};
+    struct stats stats = {};
     const struct client_config config = {
         .settings = &settings, .env = &env, .stats = &stats, .print = print_message};
     struct miner_client *client = miner_client_new(&config, 0);

@@ -52,9 +52,9 @@ static void change_saved(struct store *store, const struct buffer *saved, bool i
 // Their height is 0, below all that the node reads.
 static void put_unread(struct store *store, uint32_t count)
 {
-    const uint8_t value[VALUE_SIZE] = {0};
+    const uint8_t value[VALUE_SIZE] = {};
     for (uint32_t i = 0; i < count; i++) {
-        uint8_t key[KEY_SIZE] = {0};
+        uint8_t key[KEY_SIZE] = {};
         struct buffer id = buffer_init_fixed(key + 4, sizeof key - 4);
         write_u32_be(&id, i);
         record_put(store, RECORD_HEADER, (struct bytes_view){key, sizeof key},

@@ -40,7 +40,7 @@ static void run_round(const struct measure *measure, struct scene *scene, struct
     struct order order;
     scene_open(&scene, folder);
     while (recv(socket, &order, sizeof order, 0) == sizeof order) {
-        struct result result = {0};
+        struct result result = {};
         if (order.measure == NULL)
             scene_close(&scene);
         else if (order.is_round)
@@ -135,7 +135,7 @@ static void print_interval(const double *sorted, size_t count)
 // The goal is reached if most rounds reach it.
 static void print_row(struct bench *bench, const struct figure *figure, struct series *series)
 {
-    double ratios[ROUNDS_MAX] = {0};
+    double ratios[ROUNDS_MAX] = {};
     size_t count = series->count, reached = 0;
     for (size_t i = 0; i < count; i++) {
         ratios[i] = series->baseline[i] / series->ours[i];
@@ -161,7 +161,7 @@ static void print_row(struct bench *bench, const struct figure *figure, struct s
 
 void rounds_run(struct rounds *rounds, const struct measure *measure)
 {
-    struct result results[PROGRAMS_MAX][ROUNDS_MAX] = {0};
+    struct result results[PROGRAMS_MAX][ROUNDS_MAX] = {};
     size_t count = rounds->bench->rounds;
     if (measure->rounds_max > 0 && measure->rounds_max < count)
         count = measure->rounds_max;

@@ -323,7 +323,7 @@ static double logged_ns(const char *line)
 struct daemon_times scene_daemon_times(const struct scene *scene)
 {
     char path[PROCESS_PATH_SIZE], line[512];
-    struct daemon_times times = {0};
+    struct daemon_times times = {};
     unsigned long transactions = 0;
     scene_path(scene, "devchain.log", path);
     FILE *log = fopen(path, "r");

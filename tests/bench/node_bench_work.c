@@ -51,7 +51,7 @@ void work_find(struct work_search *search, const struct work_band *band, size_t 
 {
     struct scan_work work = {.target = band->most};
     struct scan_hits *hits = memory_new(1, sizeof *hits);
-    uint8_t second[JOB_EXTRANONCE2_MAX] = {0};
+    uint8_t second[JOB_EXTRANONCE2_MAX] = {};
     device_job_header(search->job, &search->extranonce, second, search->job->version, work.header);
     scan_work_prepare(&work);
     while (count > 0) {

@@ -469,7 +469,7 @@ static void dial(struct site_load *load, size_t index)
 
 static void make_header(struct site_miner *miner)
 {
-    static const uint8_t rolled[JOB_EXTRANONCE2_MAX] = {0};
+    static const uint8_t rolled[JOB_EXTRANONCE2_MAX] = {};
     struct site_job *job = miner->job;
     if (job->job.id[0] == '\0') {
         const char *what;
@@ -506,7 +506,7 @@ static uint32_t find_nonce(struct site_load *load, struct site_miner *miner, boo
 
 static void submit(struct site_load *load, struct site_miner *miner, bool is_grain)
 {
-    static const uint8_t rolled[JOB_EXTRANONCE2_MAX] = {0};
+    static const uint8_t rolled[JOB_EXTRANONCE2_MAX] = {};
     struct site_connection *connection = miner->connection;
     uint32_t nonce = find_nonce(load, miner, is_grain);
     const struct device_job *job = &miner->job->job;

@@ -159,7 +159,7 @@ static struct job *make_job(struct bench_engine *engine, bool is_early)
                                .payee = {.payout = {.size = 22}},
                                .commitment.grain_target =
                                    target_from_difficulty(1, pow_algorithm(POW_SHA256D))};
-    return job_hold(&wanted, (struct bytes_view){NULL, 0}, &(struct job_secret){{0}});
+    return job_hold(&wanted, (struct bytes_view){NULL, 0}, &(struct job_secret){});
 }
 
 static bool check(struct bench_engine *engine, const struct job *job)

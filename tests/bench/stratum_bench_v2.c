@@ -68,7 +68,7 @@ static void connect_miner(struct bench_engine *engine, struct v2_miner *miner)
 {
     static const uint8_t hello[V2_NOISE_HELLO_SIZE] = {0x81};
     static const uint8_t answer[V2_NOISE_ANSWER_SIZE];
-    const struct v2_noise_keys keys = {{0}, {0}};
+    const struct v2_noise_keys keys = {{}, {}};
     const struct stratum_peer peer = {.ip = {IP_V4, {127, 0, 0, 1}}};
     *miner = (struct v2_miner){.session = 0};
     miner->out = buffer_init(1 << 20);

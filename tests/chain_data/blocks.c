@@ -270,7 +270,7 @@ static const char *extras_of(const struct real_block *block)
 
 bool blocks_check(const struct data_file *file)
 {
-    struct real_block block = {0};
+    struct real_block block = {};
     struct block_template *made = read_block(file, &block) ? template_of(file, &block) : NULL;
     if (made == NULL)
         return false;

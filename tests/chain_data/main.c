@@ -168,7 +168,7 @@ static void check_files(const struct env *env, const char *folder, const char *b
 
 static struct totals check_folder(const struct env *env, const char *folder)
 {
-    struct totals totals = {0};
+    struct totals totals = {};
     check_files(env, folder, "", &totals);
     if (totals.passed + totals.failed > 0)
         return totals;

@@ -286,7 +286,7 @@ int main(int argc, char **argv)
         die("no random number");
     printf("seed %" PRIu64 "\n", random);
     fflush(stdout);
-    struct totals totals = {0};
+    struct totals totals = {};
     int64_t end = now_us() + (int64_t)SECONDS_MAX * 1000000;
     struct test_folder folder = test_folder_new();
     uint64_t steps = 0;

@@ -16,7 +16,7 @@ static void require(bool holds)
 
 static struct access_book *decode(const struct buffer *text)
 {
-    struct error error = {0};
+    struct error error = {};
     struct access_book *book = calloc(1, sizeof(*book));
     require(book != NULL);
     if (access_book_decode("/a/file", text, book, &error))

@@ -75,7 +75,7 @@ static void make_document(struct buffer *out)
 // The check of the store takes most of the time. A wrong size ends it at once.
 static bool check(bool has_store)
 {
-    struct error error = {0};
+    struct error error = {};
     struct backup_document document;
     bool is_good = backup_document_read(scratch_folder(), &document, &error);
     for (size_t i = 0; is_good && i < document.files.count; i++) {
@@ -128,7 +128,7 @@ static void write_changed_store(struct reader *input)
 static void join(const uint8_t *data, size_t size)
 {
     char name[BACKUP_NAME_SIZE];
-    struct error error = {0};
+    struct error error = {};
     char folder[SCRATCH_PATH_SIZE], path[SCRATCH_PATH_SIZE];
     struct backup_files files = {.count = 0};
     backup_part_name(1, name);
@@ -150,7 +150,7 @@ static void join(const uint8_t *data, size_t size)
 static void recover(const uint8_t *data, size_t size)
 {
     char folder[SCRATCH_PATH_SIZE];
-    struct error error = {0};
+    struct error error = {};
     scratch_write(DATA "/" BACKUP_JOURNAL, data, size);
     if (replacement_recover(scratch_path(DATA, folder), &error) == REPLACEMENT_MIXED)
         assert(error.text[0] != '\0');
@@ -173,7 +173,7 @@ static void seal_headers(uint8_t *archive, size_t size)
 static void unpack_archive(const uint8_t *data, size_t size)
 {
     char outer[SCRATCH_PATH_SIZE], folder[SCRATCH_PATH_SIZE];
-    struct error error = {0};
+    struct error error = {};
     if (size < 2 || mkdir(scratch_path("outer", outer), 0700) != 0 ||
         mkdir(scratch_path("outer/upload", folder), 0700) != 0)
         return;

@@ -47,7 +47,7 @@ static void check_template(const struct chain_params *params, struct json_value 
 // A short text passes the sieve unchanged, wherever it is split.
 static void check_sieve(const char *text, size_t size, size_t first_size)
 {
-    struct template_sieve sieve = {0};
+    struct template_sieve sieve = {};
     struct buffer body = buffer_init(LIMIT_RPC_REPLY_SIZE);
     template_sieve_write(&sieve, text, first_size, &body);
     template_sieve_write(&sieve, text + first_size, size - first_size, &body);

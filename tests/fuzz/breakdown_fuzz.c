@@ -7,7 +7,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    const struct hash256 block = {{0}};
+    const struct hash256 block = {};
     const uint8_t key[1 + sizeof(block)] = {COIN_OWN};
     struct store *store = store_memory_new();
     struct breakdown read;

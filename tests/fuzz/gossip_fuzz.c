@@ -114,7 +114,7 @@ static void send_share(struct trial *trial, unsigned place, uint8_t choice, uint
 {
     static const enum peer_message_type types[] = {PEER_SHARE, PEER_SHARE, PEER_LINK, PEER_BLOCK};
     uint8_t bytes[TOY_SIZE];
-    uint8_t body[96] = {0};
+    uint8_t body[96] = {};
     bool is_link = (choice & 4) != 0;
     uint64_t index = number % SHARES;
     enum toy_byte verdict = choice < 160 ? TOY_VALID : (enum toy_byte)(choice % 5);
@@ -127,7 +127,7 @@ static void send_share(struct trial *trial, unsigned place, uint8_t choice, uint
                                    .share = {bytes, choice == 255 ? number % TOY_SIZE : TOY_SIZE},
                                    .body = {body, sizeof body}};
     if (message.type == PEER_SHARE)
-        message.body = (struct bytes_view){0};
+        message.body = (struct bytes_view){};
     struct gossip_stats before, after;
     gossip_stats(trial->gossip, &before);
     gossip_receive(trial->gossip, trial->numbers[place], &message, now_of(trial));
@@ -156,7 +156,7 @@ static void send_ids(struct trial *trial, unsigned place, uint8_t choice, uint8_
 
 static void mine(struct trial *trial, uint8_t choice, uint8_t number)
 {
-    static const uint8_t block[100] = {0};
+    static const uint8_t block[100] = {};
     uint8_t bytes[TOY_SIZE];
     bool is_link = (choice & 4) != 0;
     struct hash256 id = toy_make(bytes, TOY_VALID, is_link, number % SHARES);

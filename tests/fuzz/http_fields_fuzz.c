@@ -16,7 +16,7 @@ static void check_guard(const char *host, const char *origin)
                                                 .origins = {"https://site.example"},
                                                 .origins_count = 1};
     struct http_request request = {.method = HTTP_POST, .path = "/", .address = "127.0.0.1"};
-    struct error reason = {0};
+    struct error reason = {};
     for (size_t i = 0; i < HTTP_FIELDS_COUNT; i++)
         request.fields[i] = i == HTTP_HOST ? host : i == HTTP_ORIGIN ? origin : "";
     if (!http_guard_allows(&request, &options, &reason))
@@ -29,7 +29,7 @@ static void check_parameters(const char *text, size_t size)
         const struct api_parameter parameter = {
             .name = "x", .kind = kind, .min = 1, .max = 100, .words = "hour day", .meaning = "x"};
         struct api_value value = {.is_given = false};
-        struct error detail = {0};
+        struct error detail = {};
         if (!api_parameter_read(&parameter, text, size, &value, &detail))
             assert(detail.text[0] != '\0');
         else if (kind == API_NUMBER)

@@ -34,7 +34,7 @@ static void check_text(struct text_span text)
     struct seed_name seed;
     struct error wrong;
     char written[INVITATION_TEXT_SIZE];
-    struct error error = {0};
+    struct error error = {};
     if (invitation_text_read(text, &invitation, &error) != INVITATION_OK) {
         assert(error.text[0] != '\0');
         return;

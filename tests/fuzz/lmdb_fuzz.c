@@ -59,7 +59,7 @@ static void commit(struct store *store, unsigned first, unsigned step, bool is_r
 
 static struct store *open_store(void)
 {
-    struct error error = {0};
+    struct error error = {};
     const struct store_lmdb_options options = {.path = scratch_folder(), .map_size_first = 1 << 20};
     struct store *store = store_lmdb_open(&options, &error);
     assert(store != NULL || strstr(error.text, FILE_NAME) != NULL);

@@ -123,7 +123,7 @@ static void on_handed_over(void *context, const struct loan_block *block, enum l
 
 static size_t header_locator(void *, struct hash256 *ids)
 {
-    ids[0] = (struct hash256){{0}};
+    ids[0] = (struct hash256){};
     return 1;
 }
 

@@ -25,7 +25,7 @@ static void check_canonical(const struct miner_options *options)
     struct buffer out = buffer_init_fixed(text, sizeof(text));
     miner_options_write(options, NULL, &out);
     struct line_value user = text_of("a", 1), password = text_of(text, out.size);
-    login_fields_parse(&user, &password, (struct login_chains){.aux = NULL}, (struct login_cuts){0},
+    login_fields_parse(&user, &password, (struct login_chains){.aux = NULL}, (struct login_cuts){},
                        &again);
     assert(again.fault == LOGIN_FIELDS_OK && again.ignored[0] == '\0');
     assert(again.options.solo_percent == options->solo_percent);
@@ -43,10 +43,10 @@ static void check_solo(const struct line_value *field, const struct aux_chain *a
     write_bytes(&text, field->text, field->size < 2000 ? field->size : 2000);
     write_text(&text, ",solo");
     struct line_value value = text_of(bytes, text.size), user = text_of("a", 1);
-    login_fields_parse(&value, NULL, (struct login_chains){.aux = aux}, (struct login_cuts){0},
+    login_fields_parse(&value, NULL, (struct login_chains){.aux = aux}, (struct login_cuts){},
                        &read);
     assert(read.fault != LOGIN_FIELDS_OK || read.options.solo_percent > 0);
-    login_fields_parse(&user, &value, (struct login_chains){.aux = aux}, (struct login_cuts){0},
+    login_fields_parse(&user, &value, (struct login_chains){.aux = aux}, (struct login_cuts){},
                        &read);
     assert(read.fault != LOGIN_FIELDS_OK || read.options.solo_percent > 0);
 }
@@ -79,7 +79,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     for (size_t i = 0; i < 2; i++) {
         struct login_fields login, share;
         login_fields_parse(&user, &password, (struct login_chains){.aux = chains[i]},
-                           (struct login_cuts){0}, &login);
+                           (struct login_cuts){}, &login);
         login_fields_parse_name(&user, chains[i], &share);
         assert(strcmp(login.name.text, share.name.text) == 0);
         check_shown(login.name.text);

@@ -61,8 +61,8 @@ static size_t take_answer(struct reader *input, const struct krpc_transaction *t
 
 static void run_round(struct mainline *mainline, const struct sent *sent, struct reader input)
 {
-    struct now now = {{0}, {0}};
-    struct mainline_stats stats = {0};
+    struct now now = {{}, {}};
+    struct mainline_stats stats = {};
     for (size_t next = 0; stats.rounds == 0; mainline_stats(mainline, &stats)) {
         uint8_t answer[MODEL_ANSWER_MAX];
         if (next < sent->queries) {
@@ -84,7 +84,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     static const struct now start;
     struct seeded seeded = {1};
     struct env env = seeded_env(&seeded);
-    struct sent sent = {0};
+    struct sent sent = {};
     const struct mainline_config config = {
         &membership, MAINLINE_PUBLIC, {&sent, on_send, on_knock, on_bootstrap_wanted}};
     struct mainline *mainline = mainline_new(&env, &config);

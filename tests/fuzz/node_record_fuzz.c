@@ -19,7 +19,7 @@ static void must_write_back(const struct node_record *record, const uint8_t *dat
 static struct identity make_identity(void)
 {
     static const uint8_t seed[crypto_sign_SEEDBYTES] = {1};
-    struct identity identity = {0};
+    struct identity identity = {};
     crypto_sign_seed_keypair(identity.sign_key.bytes, identity.sign_secret, seed);
     bool is_found = identity_search(&identity, IDENTITY_PUZZLE_BITS_TEST, 1u << 20);
     assert(is_found);

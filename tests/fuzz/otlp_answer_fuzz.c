@@ -16,7 +16,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct buffer body = {.size = size - 2};
     body.data = body.size == 0 ? NULL : memory_copy(data + 2, body.size);
     const struct http_answer answer = {.status = (data[0] << 8 | data[1]) % 1000, .body = &body};
-    struct error quoting = {0}, plain = {0};
+    struct error quoting = {}, plain = {};
     enum otlp_result result = otlp_read_answer(&answer, true, &quoting);
     enum otlp_result again = otlp_read_answer(&answer, false, &plain);
     free(body.data);

@@ -14,7 +14,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     const struct chain_params chain = {.name = "x"};
     struct store *store = store_memory_new();
     struct paid_marks *marks = memory_new(1, sizeof(*marks));
-    struct hash256 id = {{0}};
+    struct hash256 id = {};
     record_put(store, RECORD_NOTIFY_PAID, (struct bytes_view){(const uint8_t *)chain.name, 1},
                (struct bytes_view){data, size});
     bool is_loaded = paid_marks_load(marks, store, &chain);
@@ -23,7 +23,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         memcpy(id.bytes, marks->items[i].id, sizeof(marks->items[i].id));
         assert(paid_marks_find(marks, marks->items[i].height, &id) != NULL);
     }
-    paid_marks_add(marks, 100, &id, (struct wall_time){0});
+    paid_marks_add(marks, 100, &id, (struct wall_time){});
     assert(paid_marks_find(marks, 100, &id) != NULL || marks->history_height >= 100);
     free(marks);
     store_close(store);

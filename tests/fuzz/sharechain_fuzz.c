@@ -82,7 +82,7 @@ static void make_share(struct material *material, struct sharechain *chain, int6
 static void make_material(struct material *material)
 {
     struct sharechain *chains[2];
-    size_t heard[2] = {0};
+    size_t heard[2] = {};
     int64_t clock_s = material->pool.genesis_time + 100;
     for (size_t i = 0; i < 2; i++)
         chains[i] = sharechain_new(&material->env, &material->pool, NULL, NULL);

@@ -29,7 +29,7 @@ static void try_made(const struct pool *pool, const uint8_t *data, size_t size)
     struct reader reader = reader_init(data, size);
     struct share share = {.coinbase_value = 0};
     struct header header = {.version = 1};
-    uint8_t coinbase[COINBASE_SIZE_MAX] = {0};
+    uint8_t coinbase[COINBASE_SIZE_MAX] = {};
     struct skeleton skeleton;
     static const uint8_t extranonce[COINBASE_EXTRANONCE_SIZE] = {1, 2, 3};
     static const uint8_t output[] = {0, 0, 0, 0, 0, 0, 0, 0, 0x32, 0x6a, 0x30, 'S', 'H', 'L', '1'};

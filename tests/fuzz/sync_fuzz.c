@@ -138,7 +138,7 @@ static void answer(struct trial *trial, size_t at, struct toy_chain *toy, uint8_
 {
     struct asked asked = take_asked(trial, at);
     struct network_chain table = toy_table(toy);
-    struct serve serve = {0};
+    struct serve serve = {};
     struct peer_message message;
     enum peer_message_type type;
     bool is_right = peer_message_decode(asked.type, asked.bytes.data, asked.bytes.size, &message);

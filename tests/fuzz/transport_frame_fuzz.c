@@ -151,7 +151,7 @@ static void derive_sender(const struct two_nodes *pair, struct frame_cipher *sen
     struct noise_handshake sides[2];
     uint8_t prologue[39] = "shoal/1";
     uint8_t room[NOISE_OVERHEAD_3 + 256];
-    uint8_t payload[256] = {0};
+    uint8_t payload[256] = {};
     struct noise_keys keys;
     uint8_t lengths[2][32];
     struct node_record record;

@@ -11,7 +11,7 @@ static void check_certificate(const uint8_t *data, size_t size)
 {
     struct v2_whole_certificate certificate, again;
     char text[V2_CERTIFICATE_TEXT_SIZE];
-    struct error wrong = {0};
+    struct error wrong = {};
     if (!v2_certificate_text_read(data, size, &certificate, &wrong)) {
         assert(error_is_set(&wrong));
         return;

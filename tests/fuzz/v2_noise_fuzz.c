@@ -12,7 +12,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     static const struct v2_noise_server server = {.key = {{1}, {{2}}}};
     struct v2_key key = {{3}, {{4}}};
     struct v2_noise_keys keys;
-    uint8_t bytes[V2_NOISE_ANSWER_SIZE] = {0};
+    uint8_t bytes[V2_NOISE_ANSWER_SIZE] = {};
     memcpy(bytes, data, size < sizeof bytes ? size : sizeof bytes);
     if (size <= V2_NOISE_HELLO_SIZE) {
         uint8_t answer[V2_NOISE_ANSWER_SIZE];

@@ -213,7 +213,7 @@ static void pass_time(struct fuzzed_server *fuzzed)
 static void answer_hash(struct fuzzed_server *fuzzed)
 {
     size_t i = pick(fuzzed, fuzzed->tokens_count);
-    struct hash256 hash = {{0}};
+    struct hash256 hash = {};
     if (fuzzed->tokens_count == 0)
         return;
     hash.bytes[31] = read_u8(&fuzzed->input);
@@ -486,7 +486,7 @@ static void count_session(void *context, const struct stratum_session_line *sess
 
 static void check_counters(const struct fuzzed_server *fuzzed)
 {
-    size_t counts[2] = {0};
+    size_t counts[2] = {};
     stratum_each_line(fuzzed->stratum, fuzzed->now, count_session, counts);
     struct stratum_totals totals = stratum_totals(fuzzed->stratum, fuzzed->now);
     assert(totals.sessions == counts[0] && totals.sessions_authorized == counts[1]);

@@ -69,7 +69,7 @@ static void visit_loose(void *context, const struct share_view *view)
 
 static struct hash256 window_state(struct sharechain *chain)
 {
-    struct sum sum = {{{0}}};
+    struct sum sum = {};
     struct crediting window = {&sum, UINT32_MAX};
     struct link_view tip = sharechain_tip(chain);
     sharechain_window_weights(chain, &tip.id, COIN_OWN, visit_credit, &window);
@@ -78,7 +78,7 @@ static struct hash256 window_state(struct sharechain *chain)
 
 struct hash256 chain_state(struct sharechain *chain)
 {
-    struct sum sum = {{{0}}};
+    struct sum sum = {};
     struct link_view link;
     uint32_t height = 0;
     for (; sharechain_link_at(chain, height, &link); height++) {

@@ -200,7 +200,7 @@ static bool is_filling(void *context)
 
 void dht_net_fill(struct dht_net *net, size_t count, unsigned per_second)
 {
-    const struct host_options options = {0};
+    const struct host_options options = {};
     int64_t at_us = net->sim->now_us;
     while (net->count < count) {
         sim_run_until(net->sim, at_us);
@@ -259,7 +259,7 @@ static size_t least(size_t a, size_t b)
 
 void dht_node_fullness(const struct dht_node *node, struct dht_fullness *fullness)
 {
-    size_t there[64] = {0};
+    size_t there[64] = {};
     uint64_t own = id_start_of(&node->identity.id.hash).value;
     for (size_t i = 0; i < node->net->count; i++) {
         const struct dht_node *other = node->net->nodes[i];
@@ -267,7 +267,7 @@ void dht_node_fullness(const struct dht_node *node, struct dht_fullness *fullnes
         if (other != node && other->dht != NULL && distance != 0)
             there[__builtin_clzll(distance)]++;
     }
-    *fullness = (struct dht_fullness){0};
+    *fullness = (struct dht_fullness){};
     for (unsigned bucket = 0; bucket < 64; bucket++) {
         size_t taken = dht_bucket_count(node->dht, bucket);
         size_t places = least(there[bucket], routing_bucket_capacity(bucket));

@@ -141,7 +141,7 @@ void events_clear(struct events *events)
     free(events->later.events);
     for (size_t i = 0; i < EVENTS_SLOTS; i++)
         free(events->slots[i].events);
-    *events = (struct events){0};
+    *events = (struct events){};
 }
 
 size_t events_memory(const struct events *events)

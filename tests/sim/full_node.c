@@ -140,7 +140,7 @@ struct full_net *full_net_new(const struct scenario_run *run, const struct full_
     struct full_net *net = or_abort(calloc(1, sizeof *net));
     struct sim *sim = scenario_sim(run);
     sim->count_proofs = work_model_checked;
-    struct full_options set = options == NULL ? (struct full_options){0} : *options;
+    struct full_options set = options == NULL ? (struct full_options){} : *options;
     const struct chain_params *chain =
         chain_params_by_name(set.built_in == NULL ? "bitcoin" : set.built_in);
     if (set.block_spacing_s == 0)
@@ -233,7 +233,7 @@ struct full_node *full_net_add(struct full_net *net, const struct host_options *
     node->net = net;
     node->pool = &net->pool;
     node->store = or_abort(store_memory_new());
-    node->swarm_node = swarm_add(&net->swarm, options ? options : &(struct host_options){0});
+    node->swarm_node = swarm_add(&net->swarm, options ? options : &(struct host_options){});
     node->swarm_node->owner = node;
     node->swarm_node->chain = &node->table;
     net->nodes[net->count++] = node;
@@ -267,7 +267,7 @@ void full_node_start(struct full_node *node)
     if (node->chain == NULL)
         full_node_open(node);
     swarm_node_start(node->swarm_node);
-    node->topic_block = (struct hash256){{0}};
+    node->topic_block = (struct hash256){};
     follow_topic(node);
 }
 
@@ -276,7 +276,7 @@ void full_node_stop(struct full_node *node)
     if (node->swarm_node->network != NULL)
         swarm_node_stop(node->swarm_node, HOST_CRASHES);
     free_chain(node);
-    node->line = (struct node_line){0};
+    node->line = (struct node_line){};
 }
 
 void full_net_fill(struct full_net *net, size_t count)

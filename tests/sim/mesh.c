@@ -76,7 +76,7 @@ struct mesh_node *mesh_add(struct mesh *mesh, const struct host_options *options
 static void add_and_start(struct mesh *mesh)
 {
     struct sim *sim = mesh->swarm.sim;
-    struct host_options options = {0};
+    struct host_options options = {};
     bool is_seed = mesh->count < SWARM_SEEDS;
     if (!is_seed && random_chance(&sim->random, mesh->nat_permille))
         options.nat = (enum nat)(1 + random_below(&sim->random, 3));

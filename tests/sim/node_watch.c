@@ -72,7 +72,7 @@ bool node_watch_is_resting(const struct full_node *node)
 
 struct watch_totals node_watch_totals(const struct full_net *net)
 {
-    struct watch_totals totals = {0};
+    struct watch_totals totals = {};
     for (size_t i = 0; i < net->count; i++) {
         const struct node_watch *watch = net->nodes[i]->watch;
         if (watch == NULL)

@@ -93,7 +93,7 @@ struct siege {
 
 static struct siege look_at(const struct mesh *mesh, const struct mesh_node *victim)
 {
-    struct siege siege = {0};
+    struct siege siege = {};
     struct network_peer_view view;
     uint32_t cursor = 0;
     const struct network *network = victim->swarm_node->network;

@@ -256,7 +256,7 @@ static void catch_up(const struct scenario_run *run, struct full_options options
 
 void scenario_catch_up(const struct scenario_run *run)
 {
-    catch_up(run, (struct full_options){0});
+    catch_up(run, (struct full_options){});
 }
 
 void scenario_catch_up_120(const struct scenario_run *run)

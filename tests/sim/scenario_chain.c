@@ -107,7 +107,7 @@ static void shuffle(size_t *places, size_t count, struct random *random)
 static struct full_node *feed(struct full_net *net, const struct delivery *deliveries,
                               enum order order)
 {
-    const struct host_options options = {0};
+    const struct host_options options = {};
     struct full_node *node = full_net_add(net, &options);
     size_t headers_count = net->coin.count;
     size_t count = net->made_count + headers_count;

@@ -118,7 +118,7 @@ static void report_joins(const struct scenario_run *run, const struct dht_net *n
 {
     struct histogram times;
     struct histogram sent;
-    struct dht_fullness sum = {0};
+    struct dht_fullness sum = {};
     histogram_init(&times);
     histogram_init(&sent);
     for (size_t i = first; i < net->count; i++) {
@@ -147,7 +147,7 @@ static void report_joins(const struct scenario_run *run, const struct dht_net *n
 
 void scenario_join(const struct scenario_run *run)
 {
-    const struct host_options options = {0};
+    const struct host_options options = {};
     struct dht_net net;
     struct sim *sim = scenario_sim(run);
     dht_net_init(&net, sim);

@@ -124,7 +124,7 @@ void scenario_departure(const struct scenario_run *run)
 {
     struct report *report = run->report;
     struct full_net *net = full_net_new(run, NULL);
-    struct easing easing = {0};
+    struct easing easing = {};
     full_net_fill(net, run->nodes);
     miners_warm_up(net);
     // After five blocks, each block doubles the target. protocol.md, section 10, has 1.7 and 2.2
@@ -228,7 +228,7 @@ static void report_short_visit(const struct scenario_run *run)
     miner_set_hashrate(net->nodes[1], 10 * FULL_HASHRATE);
     sim_run_ms(net->swarm.sim, 30000);
     report_at_least(run->report, "work that is credited from 30 s after a site has left",
-                    measure_credit(net, &(uint64_t){0}), percent, 99);
+                    measure_credit(net, &(uint64_t){}), percent, 99);
     full_net_free(net, run);
 }
 
@@ -294,7 +294,7 @@ static void report_payouts(struct full_net *net, struct report *report)
 void scenario_pause(const struct scenario_run *run)
 {
     struct report *report = run->report;
-    struct full_net *net = full_net_new_long(run, (struct full_options){0});
+    struct full_net *net = full_net_new_long(run, (struct full_options){});
     full_net_fill(net, run->nodes - 1);
     miners_warm_up(net);
     full_net_skip_blocks(net, FULL_PRUNED_BLOCKS);

@@ -114,7 +114,7 @@ static struct full_node *mine_privately(struct full_net *net, size_t honest)
 void scenario_private_chain(const struct scenario_run *run)
 {
     struct report *report = run->report;
-    struct full_net *net = full_net_new_long(run, (struct full_options){0});
+    struct full_net *net = full_net_new_long(run, (struct full_options){});
     struct full_node *rival = mine_privately(net, run->nodes - 1);
     struct link_view link = settled_link(rival);
     heal(net);
@@ -133,7 +133,7 @@ void scenario_private_chain(const struct scenario_run *run)
 // Nodes 0 and 2 form one group, nodes 1 and 3 the other, which has this part of their hashrate.
 static struct full_net *part(const struct scenario_run *run, double hashrate_part)
 {
-    struct full_net *net = full_net_new_long(run, (struct full_options){0});
+    struct full_net *net = full_net_new_long(run, (struct full_options){});
     full_net_fill(net, 4);
     miners_warm_up(net);
     miners_pause(net, 5000);
@@ -220,7 +220,7 @@ struct stops {
 static struct stops watch(struct full_net *net, int64_t for_ms)
 {
     struct stops stops = {0, 0};
-    double stopped_ms[HONEST] = {0};
+    double stopped_ms[HONEST] = {};
     for (int64_t at_ms = 0; at_ms < for_ms; at_ms += 1000) {
         sim_run_ms(net->swarm.sim, 1000);
         for (size_t i = 0; i < HONEST; i++) {
@@ -237,7 +237,7 @@ static struct stops watch(struct full_net *net, int64_t for_ms)
 void scenario_withheld(const struct scenario_run *run)
 {
     struct report *report = run->report;
-    struct full_net *net = full_net_new_long(run, (struct full_options){0});
+    struct full_net *net = full_net_new_long(run, (struct full_options){});
     size_t withheld = 0;
     full_net_fill(net, HONEST);
     miner_set_hashrate(net->nodes[0], FULL_HASHRATE);
@@ -282,7 +282,7 @@ static void twist_nothing(struct full_node *, struct network_chain *)
 void scenario_foreign_pool(const struct scenario_run *run)
 {
     struct report *report = run->report;
-    struct full_net *net = full_net_new_long(run, (struct full_options){0});
+    struct full_net *net = full_net_new_long(run, (struct full_options){});
     struct pool foreign = net->pool;
     struct pool_error error;
     memcpy(foreign.name, "other", sizeof "other");

@@ -18,7 +18,7 @@ struct pair_counts {
 static void run_pair(const struct scenario_run *run, const enum router_habit habits[2],
                      struct pair_counts *counts)
 {
-    struct full_net *net = full_net_new(run, &(struct full_options){0});
+    struct full_net *net = full_net_new(run, &(struct full_options){});
     struct sim *sim = net->swarm.sim;
     struct mainline_net dht;
     mainline_net_init(&dht, sim, DHT_NODES);
@@ -46,7 +46,7 @@ static void run_pair(const struct scenario_run *run, const enum router_habit hab
 
 void scenario_routers(const struct scenario_run *run)
 {
-    struct pair_counts counts = {0};
+    struct pair_counts counts = {};
     struct scenario_run one = *run;
     one.seed *= HABITS_COUNT * HABITS_COUNT;
     for (enum router_habit a = 0; a < HABITS_COUNT; a++) {

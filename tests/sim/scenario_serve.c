@@ -70,7 +70,7 @@ static double percentile(const struct histogram *times, double percent)
 
 void scenario_serve(const struct scenario_run *run)
 {
-    const struct host_options options = {0};
+    const struct host_options options = {};
     struct report *report = run->report;
     struct full_net *net = full_net_new(run, NULL);
     struct sim *sim = net->swarm.sim;

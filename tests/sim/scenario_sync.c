@@ -82,7 +82,7 @@ static void add_liars(struct full_net *net, size_t count)
 {
     static void (*const twists[])(struct full_node *, struct network_chain *) = {
         twist_claims, twist_forges, twist_withholds};
-    const struct host_options options = {0};
+    const struct host_options options = {};
     for (size_t i = 0; i < count; i++) {
         struct full_node *node = full_net_add(net, &options);
         node->twist = twists[i % 3];
@@ -94,7 +94,7 @@ static void add_liars(struct full_net *net, size_t count)
 
 void scenario_lying_sync(const struct scenario_run *run)
 {
-    const struct host_options options = {0};
+    const struct host_options options = {};
     struct report *report = run->report;
     struct full_net *net = full_net_new(run, NULL);
     size_t liars = run->nodes * 2 / 5;
@@ -163,7 +163,7 @@ static void mine_low_work(struct full_net *net, struct full_node *const *attacke
 
 void scenario_low_work(const struct scenario_run *run)
 {
-    const struct host_options options = {0};
+    const struct host_options options = {};
     struct full_node *attackers[LOW_NODES];
     struct report *report = run->report;
     struct full_net *net = full_net_new(run, NULL);

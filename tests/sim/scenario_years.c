@@ -93,7 +93,7 @@ static double headers_memory(const struct full_net *net)
     int64_t before = heap()->bytes;
     struct store *store = store_memory_new();
     struct sharechain *chain = sharechain_new(&net->nodes[0]->swarm_node->host->env, &net->pool,
-                                              store, &(struct sharechain_events){0});
+                                              store, &(struct sharechain_events){});
     struct error error;
     if (!sharechain_load(chain, &error))
         abort();

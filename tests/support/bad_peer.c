@@ -231,7 +231,7 @@ static enum bad_way read_way(const char *text)
 
 static struct typed read_options(int argc, char **argv)
 {
-    struct typed typed = {0};
+    struct typed typed = {};
     struct error error;
     struct buffer help;
     switch (options_parse(&option_set, argc, argv, &typed, &error)) {

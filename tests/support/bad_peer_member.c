@@ -68,7 +68,7 @@ static bool say_junk(struct member *member)
 
 static bool ask_much(struct member *member)
 {
-    const struct hash256 nowhere = {{0}};
+    const struct hash256 nowhere = {};
     const struct peer_message message = {.type = PEER_GET_LINKS,
                                          .request = (uint32_t)member->told,
                                          .max = CHAIN_SKELETONS_MAX,

@@ -125,7 +125,7 @@ static void on_received(void *context, struct net_connection *connection, const 
 static void write_endlessly(struct fake_http_exchange *exchange)
 {
     static const char line[] = "X-Again: and again and again and again\r\n";
-    char chunk[CHUNK_SIZE] = {0};
+    char chunk[CHUNK_SIZE] = {};
     size_t line_size = sizeof(line) - 1;
     bool is_header = exchange->fault == FAULT_ENDLESS_HEADER;
     for (size_t at = 0; is_header && at + line_size <= sizeof(chunk); at += line_size)
@@ -168,7 +168,7 @@ static void on_accepted(void *context, struct net_connection *connection)
 
 struct fake_http *fake_http_new(struct net_loop *loop, const struct fake_http_options *options)
 {
-    struct error error = {0};
+    struct error error = {};
     char address[32];
     struct fake_http *http = calloc(1, sizeof(*http));
     assert(http != NULL);

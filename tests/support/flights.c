@@ -61,7 +61,7 @@ void flights_clear(struct flights *flights)
     for (size_t i = 0; i < flights->count; i++)
         free(flights->heap[i].load);
     free(flights->heap);
-    *flights = (struct flights){0};
+    *flights = (struct flights){};
 }
 
 bool flights_advance(struct flights *flights, struct now *now, int64_t tick_ms, int64_t end_ms,

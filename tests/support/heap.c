@@ -14,7 +14,7 @@ void __wrap_free(void *memory);
 
 struct heap *heap(void)
 {
-    static struct heap counted = {0};
+    static struct heap counted = {};
     return &counted;
 }
 

@@ -29,7 +29,7 @@ struct range {
 bool model_query_decode(const void *data, size_t size, struct model_query *query)
 {
     struct bencode message, arguments, method, value;
-    *query = (struct model_query){0};
+    *query = (struct model_query){};
     if (!bencode_decode(data, size, &message) || message.kind != BENCODE_DICTIONARY ||
         !bencode_find(&message, "ro", BENCODE_INTEGER, &value) || value.integer != 1 ||
         !bencode_find(&message, "q", BENCODE_STRING, &method) ||
@@ -188,7 +188,7 @@ static void name_nodes(const struct mainline_model *model, const struct model_no
 {
     size_t offset = (size_t)(node - model->nodes);
     unsigned bits = shared_bits(&node->node.id, key) + 1;
-    struct range inner = {0};
+    struct range inner = {};
     for (bits = bits < 32 ? bits : 32; content->nodes_count < BUCKET; bits--) {
         struct range range = range_of(model, key, bits);
         name_some(model, range, inner, offset, content);
@@ -242,7 +242,7 @@ static void fill(const struct mainline_model *model, const struct model_node *no
         name_stored(node, key, now, content);
         return;
     case MODEL_SPY:
-        name_some(model, range_of(model, key, SPY_BITS), (struct range){0},
+        name_some(model, range_of(model, key, SPY_BITS), (struct range){},
                   (size_t)(node - model->nodes), content);
         memcpy(content->values, model->decoys, sizeof model->decoys);
         content->values_count = MODEL_DECOYS;
@@ -320,7 +320,7 @@ bool mainline_model_answer(struct mainline_model *model, struct model_node *node
     write_text(out, "1:rd2:id");
     bencode_write_string(out, node->node.id.bytes, MAINLINE_ID_SIZE);
     if (!query.is_announce) {
-        struct content content = {0};
+        struct content content = {};
         fill(model, node, &query.info_hash, arrival->at, &content);
         write_content(&content, token, out);
     } else if (node->role == MODEL_HONEST) {

@@ -6,7 +6,7 @@
 #include "node/coin/pow/sha256.h"
 #include "tests/support/no_headers.h"
 
-static const uint8_t empty_body[1] = {0};
+static const uint8_t empty_body[1] = {};
 
 struct chain_proof {
     const struct plain_chain *chain;

@@ -13,7 +13,7 @@ static void keep_line(void *context, enum log_level, const char *line, size_t si
 
 static struct wall_time time_zero(void *)
 {
-    return (struct wall_time){0};
+    return (struct wall_time){};
 }
 
 struct log *test_log_new(struct test_log *lines, enum log_level level_max)

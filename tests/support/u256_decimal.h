@@ -11,7 +11,7 @@ static inline bool u256_from_decimal(struct u256 *out, const char *text)
     size_t size = strlen(text);
     if (size == 0 || size > 78 || (size > 1 && text[0] == '0'))
         return false;
-    struct u256 value = {{0}};
+    struct u256 value = {};
     for (size_t i = 0; i < size; i++) {
         if (text[i] < '0' || text[i] > '9')
             return false;

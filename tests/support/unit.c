@@ -40,7 +40,7 @@ static int run_entries(size_t end, const char *title, void *state)
         return EXIT_FAILURE;
     sort_entries(end);
     for (size_t at = 0; at < end;) {
-        struct CMUnitTest group = {0}, tests[TESTS_MAX];
+        struct CMUnitTest group = {}, tests[TESTS_MAX];
         size_t n = 0;
         if (entries[at]->cases->test_func == NULL)
             group = *entries[at++]->cases;

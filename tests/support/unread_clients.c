@@ -184,7 +184,7 @@ static void scatter(struct crowd *crowd)
 
 int main(int argc, char **argv)
 {
-    struct typed typed = {0};
+    struct typed typed = {};
     struct error error;
     if (options_parse(&option_set, argc, argv, &typed, &error) != OPTIONS_OK) {
         fprintf(stderr, "unread_clients: %s\n", error.text);

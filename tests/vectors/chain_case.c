@@ -325,7 +325,7 @@ static void open_chain(struct chain_run *run)
 // After a restart, valid objects must still be valid. Refused and waiting ones are not stored.
 static void restart(struct chain_run *run)
 {
-    struct error error = {0};
+    struct error error = {};
     sharechain_free(run->chain);
     open_chain(run);
     if (!sharechain_load(run->chain, &error))

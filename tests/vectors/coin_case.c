@@ -86,7 +86,7 @@ static uint32_t time_at(const struct vector_case *c, const struct line *line, in
 
 static bool extend(const struct vector_case *c, struct line *line)
 {
-    static const struct hash256 best_pow = {{0}};
+    static const struct hash256 best_pow = {};
     uint8_t bytes[HEADER_SIZE];
     struct header header = {.version = 0x20000000, .prev = line->last->id};
     header.time = time_at(c, line, line->last->height + 1);

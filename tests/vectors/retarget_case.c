@@ -33,6 +33,6 @@ enum case_outcome vector_retarget_case(const struct vector_case *c)
     vector_check_i64(c, c->expect, "x", retarget_x(&pool, time, anchor_time));
     vector_check_bits(c, c->expect, "link_bits",
                       retarget_ease(&pool, retarget_link_bits(&pool, bits, time, anchor_time),
-                                    (struct level){blocks}, (struct level){0}));
+                                    (struct level){blocks}, (struct level){}));
     return vector_outcome(c);
 }

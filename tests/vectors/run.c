@@ -109,7 +109,7 @@ void vector_run_text(const char *file, const char *text, size_t size, const stru
     }
     for (struct json_value value = json_first(root); json_exists(value); value = json_next(value)) {
         char name[CASE_NAME_MAX + 1] = "";
-        struct vector_report report = {0};
+        struct vector_report report = {};
         if (!json_to_text(json_get(value, "name"), name, sizeof(name)))
             name[0] = '\0';
         struct vector_case c = {

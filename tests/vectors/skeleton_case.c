@@ -125,7 +125,7 @@ static bool take_skeletons(struct skeleton_walk *walk, struct pow_memory *memory
 static void check_history(const struct vector_case *c, const struct pool *pool,
                           const struct trail *trail)
 {
-    struct level cut = {0};
+    struct level cut = {};
     struct u256 work;
     if (!json_to_i64(json_get(c->inputs, "cut"), &cut.number))
         vector_malformed(c, "cut", "no integer");

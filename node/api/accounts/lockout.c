@@ -166,7 +166,7 @@ bool lockout_wrong(struct lockout *lockout, const char *name, const char *addres
 void lockout_right(struct lockout *lockout, const char *name, const char *address)
 {
     uint8_t key[crypto_shorthash_BYTES];
-    lockout->names[name_index(lockout, name)] = (struct wrong_attempts){0};
+    lockout->names[name_index(lockout, name)] = (struct wrong_attempts){};
     known_key(lockout, name, address, key);
     // Not for loopback: a known address bypasses the lock of the name, and loopback has no lock.
     if (is_everybodys(address) || is_known(lockout, key))
@@ -231,7 +231,7 @@ void lockout_save(struct lockout *lockout, struct now now, struct buffer *out)
         if (wait_s(&lockout->names[number - 1], now) > 0)
             name_fields(&codec, &number, &lockout->names[number - 1].until, now);
     }
-    name_fields(&codec, &(uint16_t){0}, &(struct mono_time){0}, now);
+    name_fields(&codec, &(uint16_t){}, &(struct mono_time){}, now);
     for (size_t i = 0; i < LOCKOUT_ADDRESSES_MAX; i++) {
         if (is_kept(&lockout->addresses[i], now))
             address_fields(&codec, &lockout->addresses[i], now);
@@ -252,7 +252,7 @@ bool lockout_load(struct lockout *lockout, const void *data, size_t size, struct
 {
     struct codec codec = codec_reader(CODEC_PACKED, data, size);
     struct lockout *loaded = memory_new(1, sizeof(*loaded));
-    struct mono_time until = {0};
+    struct mono_time until = {};
     struct address_record record = {.is_used = true};
     codec_version(&codec, SAVED_VERSION);
     codec_bytes(&codec, "key", loaded->key, sizeof(loaded->key));

@@ -159,7 +159,7 @@ bool action_answer(struct node_actions *actions, const char *line, size_t size,
     char name[64];
     bool is_ours = false;
     struct json *json = json_parse(line, size, LINE_TOKENS);
-    struct json_value root = json == NULL ? (struct json_value){0} : json_root(json);
+    struct json_value root = json == NULL ? (struct json_value){} : json_root(json);
     if (actions->access != NULL && json_to_text(json_get(root, "command"), name, sizeof(name)))
         is_ours = answer_operation(actions, name, root, (struct text_span){line, size}, caller) ||
                   answer_call(actions, root, caller) || backup_answer(actions, name, caller);

@@ -35,7 +35,7 @@ unsigned backup_archive_checksum(const struct tar_header *header)
 
 static void write_zeros(struct buffer *out, size_t size)
 {
-    const uint8_t zeros[2 * TAR_BLOCK_SIZE] = {0};
+    const uint8_t zeros[2 * TAR_BLOCK_SIZE] = {};
     write_bytes(out, zeros, size);
 }
 

@@ -184,7 +184,7 @@ static void note_part(void *context, const char *key)
 static void change_part(struct reload *reload, enum config_reload part)
 {
     struct node_actions *actions = reload->actions;
-    struct error error = {0};
+    struct error error = {};
     config_copy_part(actions->config, reload->fresh, part);
     if (apply_part(reload, part, &error))
         return;

@@ -87,7 +87,7 @@ bool backup_check_identity(const char *folder, struct sign_key *key)
 
 static bool is_identity(const struct unlisted_backup *backup, const struct buffer *)
 {
-    return backup_check_identity(backup->folder, &(struct sign_key){{0}});
+    return backup_check_identity(backup->folder, &(struct sign_key){});
 }
 
 static bool is_authority(const struct unlisted_backup *, const struct buffer *text)

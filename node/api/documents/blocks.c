@@ -115,7 +115,7 @@ static struct block_row make_pool_block(const struct document_sources *sources,
 {
     return (struct block_row){
         .paid = *paid,
-        .share = paid->coin == COIN_AUX ? paid->share : (struct hash256){{0}},
+        .share = paid->coin == COIN_AUX ? paid->share : (struct hash256){},
         .found_at = block_found_at(paid),
         .is_found_here = block_is_found_here(paid),
         .has_value = paid->outputs_count > 0,

@@ -172,7 +172,7 @@ static void put_credits(const struct document_sources *sources, struct document_
                         struct sink *sink)
 {
     uint64_t from = document_number(call, "from");
-    struct credits_page page = {.from = from == 0 ? 1 : from, .next = &(struct document_next){0}};
+    struct credits_page page = {.from = from == 0 ? 1 : from, .next = &(struct document_next){}};
     struct link_view link;
     struct hash256 wanted;
     page.tip = sharechain_tip(sources->sharechain);

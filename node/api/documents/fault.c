@@ -27,7 +27,7 @@ static void clear_collection(void *state)
 // A part that waits for the disk is left out, because the disk may be the fault.
 static void collect_part(const struct document_sources *sources, struct fault_facts *collection)
 {
-    struct document_call call = {0};
+    struct document_call call = {};
     document_call_init(&call, parts[collection->parts_done], API_VIEWER);
     if (call.document == &workers_document)
         (void)document_set(&call, "limit", "20", 2);

@@ -155,7 +155,7 @@ static const struct schema link_page_schema = SCHEMA(link_page, link_page_column
 static void put_link(const struct document_sources *sources, struct document_call *call,
                      struct sink *sink)
 {
-    struct hash256 id = {{0}};
+    struct hash256 id = {};
     struct link_view link, there;
     document_hash(call, "id", false, &id);
     if (!sharechain_link(sources->sharechain, &id, &link) || link.height == 0) {

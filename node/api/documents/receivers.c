@@ -87,7 +87,7 @@ static const struct schema secret_schema =
 static void put_secret(const struct document_sources *sources, struct document_call *,
                        struct sink *sink)
 {
-    struct secret_page page = {{0}};
+    struct secret_page page = {};
     if (sources->notify != NULL)
         notify_copy_secret(sources->notify, page.secret);
     SINK_PUT(sink, &page);

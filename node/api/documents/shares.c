@@ -111,7 +111,7 @@ static void put_shares(const struct document_sources *sources, struct document_c
             return;
         browse.script = &script;
     }
-    struct shares_page page = {.browse = browse, .next = &(struct document_next){0}};
+    struct shares_page page = {.browse = browse, .next = &(struct document_next){}};
     page.counts = sharechain_counts(sources->sharechain);
     SINK_PUT(sink, &page);
 }
@@ -303,7 +303,7 @@ static void put_share(const struct document_sources *sources, struct document_ca
                       struct sink *sink)
 {
     struct share_page page = {.has_aux = false};
-    struct hash256 id = {{0}};
+    struct hash256 id = {};
     document_hash(call, "id", false, &id);
     if (!sharechain_share(sources->sharechain, &id, &page.view) ||
         !document_found(

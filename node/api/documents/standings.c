@@ -467,7 +467,7 @@ static void put_milestones(const struct document_sources *sources, struct docume
         .script = has_address ? &script : NULL,
         .from = document_number(call, "from"),
         .limit = document_number(call, "limit"),
-        .next = &(struct document_next){0},
+        .next = &(struct document_next){},
     };
     page.counted.view = standings_view(sources->books->standings);
     SINK_PUT(sink, &page);

@@ -146,7 +146,7 @@ static void add_day(struct statement *statement, const struct work_list *day, do
 static bool read_workers(const struct books *books, struct document_call *call,
                          struct statement *statement, int64_t day)
 {
-    struct work_list *list = &statement->list, more = {0};
+    struct work_list *list = &statement->list, more = {};
     if (!statement->is_within_day)
         list->count = 0;
     const struct work_part part = {list->count == 0 ? NULL : list->items[list->count - 1].name,

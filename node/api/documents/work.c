@@ -141,7 +141,7 @@ static void put_work(const struct document_sources *sources, struct document_cal
     const struct api_value *after = document_value(call, "after");
     struct work_page page = {.is_of_restore =
                                  strcmp(document_value(call, "at")->text, "restore") == 0};
-    struct work_list list = {0};
+    struct work_list list = {};
     int64_t first_day;
     if (!document_days(call, &first_day, &page.end_day))
         return;

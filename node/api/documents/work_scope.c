@@ -15,7 +15,7 @@ struct scope_page {
 static void put_own_addresses(struct sink *sink, const void *)
 {
     const struct document_sources *sources = sink->context;
-    struct document_scripts known = {0};
+    struct document_scripts known = {};
     document_list_known_here(sources, &known);
     for (size_t i = 0; i < known.count; i++) {
         const struct script *payout = &known.items[i];

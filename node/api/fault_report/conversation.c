@@ -56,7 +56,7 @@ static void write_scalar(const struct message *message, const char *name,
         snprintf(text, sizeof(text), "%.*s", (int)value->size, value->text);
     bool is_hex = *quote != '\0' && text[strspn(text, "0123456789abcdefABCDEF")] == '\0';
     bool is_shown = labels_is_listed(numbers, text_span_of(name)) &&
-                    (is_hex || line_to_double(value, &(double){0})) &&
+                    (is_hex || line_to_double(value, &(double){})) &&
                     (message->shows_version || strcmp(name, "version") != 0);
     write_text(out, quote);
     if (value->kind < LINE_NUMBER || is_shown || strcmp(text, "***") == 0 ||
@@ -186,7 +186,7 @@ void conversation_write(const struct recording *recording, struct now now, struc
     char date[32];
     // The time of day would identify a share, too.
     strftime(date, sizeof(date), ", from %Y-%m-%d %H:%M:%S UTC",
-             gmtime_r(&(time_t){wall_seconds(recording->begun.wall)}, &(struct tm){0}));
+             gmtime_r(&(time_t){wall_seconds(recording->begun.wall)}, &(struct tm){}));
     write_text(out, "Recording of ");
     if (labels != NULL)
         labels_write_value(labels, text_span_of(recording->device));

@@ -118,7 +118,7 @@ static void write_value(struct labels *labels, const char *name, struct json_val
     const char *age = json_to_u64(value, &count) ? coarse_age(name, count) : NULL;
     if (age != NULL)
         write_text(labels->out, age);
-    else if (json_is_number(value) || json_to_bool(value, &(bool){0}) || strcmp(name, "code") == 0)
+    else if (json_is_number(value) || json_to_bool(value, &(bool){}) || strcmp(name, "code") == 0)
         write_bytes(labels->out, raw.at, raw.size);
     else if (json_to_text(value, text, sizeof(text)))
         labels_write_member(labels, name, text);
@@ -209,7 +209,7 @@ static void write_setting(struct labels *labels, const struct config_row *row, c
 
 static void write_head(struct labels *labels, const struct config *config)
 {
-    struct utsname system = {0};
+    struct utsname system = {};
     const struct config_row *row;
     (void)uname(&system);
     write_format(

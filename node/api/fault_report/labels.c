@@ -145,7 +145,7 @@ static bool write_address(struct labels *labels, const char *text)
 {
     static const char *const types[] = {"invalid", "p2pkh", "p2sh", "p2wpkh", "p2wsh", "p2tr"};
     char kind[64], address[ADDRESS_SIZE_MAX];
-    struct script script = {0};
+    struct script script = {};
     size_t size = strcspn(text, "._/");
     const struct chain_params *coin = size >= 26 ? address_find_coin(text, size) : NULL;
     if (coin == NULL)
@@ -178,7 +178,7 @@ void labels_write_value(struct labels *labels, struct text_span value)
                     is_known ? (struct text_span){text, (size_t)(file - text)} : value);
         write_text(labels->out, is_known ? file : "");
     } else if (url.has_scheme ||
-               (url_read_port(&url, &number) && !ip_parse(text, &(struct ip){0}))) {
+               (url_read_port(&url, &number) && !ip_parse(text, &(struct ip){}))) {
         if (labels_is_listed(SCHEMES, url.scheme))
             write_format(labels->out, "%.*s://", (int)url.scheme.size, url.scheme.at);
         write_text(labels->out, url.has_login ? "***@" : "");

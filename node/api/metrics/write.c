@@ -165,7 +165,7 @@ static void write_daemons(const struct backend_view *view, struct prometheus_tex
                                          [DAEMON_SYNCING] = "syncing",
                                          [DAEMON_WRONG_CHAIN] = "wrong_chain",
                                          [DAEMON_DOWN] = "down"};
-    unsigned by_state[DAEMON_DOWN + 1] = {0}, too_old = 0;
+    unsigned by_state[DAEMON_DOWN + 1] = {}, too_old = 0;
     for (size_t i = 0; i < view->daemons_count; i++) {
         by_state[view->daemons[i].state]++;
         too_old += error_is_set(&view->daemons[i].warning) ? 1 : 0;
@@ -197,7 +197,7 @@ static void write_blocks(const struct document_sources *sources, enum coin coin,
                                          [BLOCK_ORPHANED] = "orphaned",
                                          [BLOCK_MATURE] = "mature",
                                          [BLOCK_PENDING] = "unconfirmed"};
-    unsigned by_fate[BLOCK_UNREACHABLE + 2] = {0}, by_state[BLOCK_PENDING + 1] = {0};
+    unsigned by_fate[BLOCK_UNREACHABLE + 2] = {}, by_state[BLOCK_PENDING + 1] = {};
     struct ledger_list blocks = ledger_found(sources->books->ledger, coin);
     bool lacks_daemon = !ledger_has_tip(sources->books->ledger, coin);
     for (size_t i = 0; i < blocks.count; i++) {
@@ -215,7 +215,7 @@ static void write_blocks(const struct document_sources *sources, enum coin coin,
     prometheus_begin(text, block_metrics[1][0], block_metrics[1][1], "place");
     for (unsigned i = 0; i <= BLOCK_PENDING; i++)
         prometheus_add(text, states[i], by_state[i]);
-    unsigned by_loss[LOSS_STALE + 1] = {0};
+    unsigned by_loss[LOSS_STALE + 1] = {};
     blocks = ledger_blocks(sources->books->ledger, coin);
     for (size_t i = 0; i < blocks.count; i++)
         by_loss[blocks.items[i]->loss.verdict] += block_is_listed_as_lost(blocks.items[i]) ? 1 : 0;
@@ -361,8 +361,8 @@ static double count_files(void)
 
 static void write_process(const struct metrics *metrics, struct prometheus_text *text)
 {
-    struct rusage usage = {0};
-    struct rlimit limit = {0};
+    struct rusage usage = {};
+    struct rlimit limit = {};
     char line[128] = "";
     char *at = line;
     getrusage(RUSAGE_SELF, &usage);
@@ -431,7 +431,7 @@ static void write_stages(const struct metrics *metrics, struct prometheus_text *
 static void write_traces(const struct exporter *exporter, struct prometheus_text *text)
 {
     struct exporter_counts counts =
-        exporter == NULL ? (struct exporter_counts){0} : exporter_counts(exporter);
+        exporter == NULL ? (struct exporter_counts){} : exporter_counts(exporter);
     prometheus_write(text, "shoal_traces_sent_total", "Traces that the collector has accepted.",
                      (double)counts.sent);
     prometheus_write(text, "shoal_traces_dropped_total",

@@ -13,7 +13,7 @@ void customer_key(const uint8_t secret[CUSTOMER_SECRET_SIZE], const char *addres
                   uint8_t key[CUSTOMER_KEY_SIZE])
 {
     struct ip ip;
-    uint8_t bytes[ADDRESS_TEXT_SIZE] = {0};
+    uint8_t bytes[ADDRESS_TEXT_SIZE] = {};
     size_t size = strnlen(address, sizeof(bytes));
     if (ip_parse(address, &ip) && ip.family == IP_V6) {
         size = 8; // a /64 belongs to one customer

@@ -226,7 +226,7 @@ void json_schema_write(struct json_schema *out, const struct schema *schema,
     else
         refer(out,
               (struct component){schema->name, .schema = schema,
-                                 .envelope = envelope != NULL ? *envelope : (struct envelope){0}});
+                                 .envelope = envelope != NULL ? *envelope : (struct envelope){}});
 }
 
 static void write_list(struct json_schema *out, const struct column *column, bool is_nullable)

@@ -167,7 +167,7 @@ static void see_problem(void *context, const struct view_problem *problem)
 static void answer_health(const struct node_dashboard *dashboard, struct http_reply *reply)
 {
     struct view_readiness readiness = view_readiness(dashboard->sources->view);
-    struct health health = {0};
+    struct health health = {};
     document_each_problem(dashboard->sources, see_problem, &health);
     const char *reason = readiness.is_ready ? health.reason : readiness.reason;
     reply->status = reason == NULL ? 200 : 503;

@@ -156,7 +156,7 @@ static bool edit_local(struct settings_change *change, bool is_aux)
     if (found.state.is_accepted || (found.state.is_reached && found.error.code != ERROR_LOGIN))
         return settings_refuse(change, 400, "place", "The test failed: %s", found.error.text);
     const struct chain_params *chain = chain_of(change, is_aux);
-    struct error caution = {0};
+    struct error caution = {};
     if (!found.state.is_reached)
         return settings_refuse(change, 400, "place",
                                "No %s answers at %.40s. Start it, or enter its URL. If the "

@@ -239,7 +239,7 @@ enum otlp_result otlp_read_answer(const struct http_answer *answer, bool may_quo
     struct json *json = body->size == 0
                             ? NULL
                             : json_parse((const char *)body->data, body->size, ANSWER_TOKENS_MAX);
-    struct json_value reply = json == NULL ? (struct json_value){0} : json_root(json);
+    struct json_value reply = json == NULL ? (struct json_value){} : json_root(json);
     enum otlp_result result = read_reply(answer, reply, problem);
     struct json_value message = json_get(reply, "message"); // of google.rpc.Status
     if (!json_is_text(message))

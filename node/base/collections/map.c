@@ -181,7 +181,7 @@ static void close_gap(struct map *map, uint32_t gap)
         map->slots[gap] = map->slots[i];
         gap = i;
     }
-    map->slots[gap] = (struct slot){0};
+    map->slots[gap] = (struct slot){};
 }
 
 void *map_remove(struct map *map, const struct hash256 *key)
@@ -205,7 +205,7 @@ void *map_remove(struct map *map, const struct hash256 *key)
 
 static struct hash256 key_of(uint64_t number)
 {
-    struct hash256 key = {{0}};
+    struct hash256 key = {};
     memcpy(key.bytes, &number, sizeof number);
     return key;
 }
@@ -260,7 +260,7 @@ void hash_set_clear(struct hash_set *set)
 {
     map_free(set->map);
     free(set->hashes);
-    *set = (struct hash_set){0};
+    *set = (struct hash_set){};
 }
 
 bool hash_set_has(const struct hash_set *set, const struct hash256 *hash)

@@ -156,7 +156,7 @@ bool u256_from_hex(struct u256 *out, const char *hex)
     uint8_t bytes[32];
     if (!hex_decode(hex, strlen(hex), bytes, 32))
         return false;
-    struct u256 value = {{0}};
+    struct u256 value = {};
     for (unsigned i = 0; i < 32; i++)
         value.limbs[i / 8] |= (uint64_t)bytes[31 - i] << (i % 8 * 8);
     *out = value;

@@ -454,7 +454,7 @@ static struct reading *read_in_any_order(struct reading readings[2], struct text
 bool prices_read(struct prices *prices, const char *text, struct error *error)
 {
     size_t size;
-    *prices = (struct prices){0};
+    *prices = (struct prices){};
     // Headings and remarks count as values: they choose the column, and name coin and currency.
     if (!plain_text_check(text_span_of(text), text_span_of(text), error))
         return false;
@@ -486,7 +486,7 @@ bool prices_read(struct prices *prices, const char *text, struct error *error)
 void prices_clear(struct prices *prices)
 {
     free(prices->items);
-    *prices = (struct prices){0};
+    *prices = (struct prices){};
 }
 
 const char *prices_at(const struct prices *prices, const struct zone *zone, int64_t time_s,

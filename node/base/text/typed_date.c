@@ -198,7 +198,7 @@ static bool take_time(const char **text, struct typed_date *date)
 size_t typed_date_read(const char *text, enum date_order order, struct typed_date *date)
 {
     const char *at = text;
-    *date = (struct typed_date){0};
+    *date = (struct typed_date){};
     if (!take_days(&at, order, date) || !take_time(&at, date) ||
         strspn(at, DIGITS LETTERS ".:/-") > 0)
         return 0;

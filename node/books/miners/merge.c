@@ -109,7 +109,7 @@ static void subtract(struct work_list *more, const struct work_list *known)
 static bool merge_day(void *context, struct bytes_view key, struct bytes_view value)
 {
     const struct days_merge *days = context;
-    struct work_list more = {0}, day = {0};
+    struct work_list more = {}, day = {};
     struct work_key place;
     uint64_t mark = 0;
     if (days->coin.from != COIN_OWN || !work_key_decode(key, &place))

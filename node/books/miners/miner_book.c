@@ -155,7 +155,7 @@ void group_drop_best(const struct miner_book *book, struct payout_group *group,
             group_add_best(group, tally->best_difficulty, tally->best_at, worker->entry->name);
     }
     const struct best_share best =
-        group->best != NULL ? group->best->items[0] : (struct best_share){0};
+        group->best != NULL ? group->best->items[0] : (struct best_share){};
     group->tally.best_difficulty = best.difficulty;
     group->tally.best_at = best.at;
     free(old);

@@ -23,7 +23,7 @@ static void hour_add(struct last_hour *hour, uint32_t number, struct bucket shar
         steps_add(&hour->steps, hour->number, hour->latest);
         if (number / TRIM_STEPS != hour->number / TRIM_STEPS && number > HOUR_STEPS)
             steps_keep(&hour->steps, number - HOUR_STEPS, number);
-        hour->latest = (struct bucket){0};
+        hour->latest = (struct bucket){};
         hour->number = number;
     }
     bucket_add(&hour->latest, shares);
@@ -102,7 +102,7 @@ bool miner_book_each_stretch(const struct miner_book *book, const struct script 
         last = newest; // the clock was set back
     int64_t count = is_hour ? HOUR_STEPS : CHART_STEPS(is_week), first = last - count + 1;
     const struct chart_query query = {.is_week = is_week, .first = first, .count = count};
-    struct bucket steps[HOUR_STEPS] = {{0}};
+    struct bucket steps[HOUR_STEPS] = {};
     bool is_read = is_hour || read_chart(book, group, worker, query, steps);
     if (is_hour && group->hour.number >= first) {
         steps[group->hour.number - first] = group->hour.latest;
@@ -132,7 +132,7 @@ struct miner_times miner_book_times(const struct miner_book *book, const struct 
     const struct worker *worker =
         span->worker == NULL ? NULL : miner_book_worker(book, payout, span->worker);
     if (group == NULL || book->groups_count == 0)
-        return (struct miner_times){0};
+        return (struct miner_times){};
     const struct tally *tally = worker == NULL ? &group->tally : &worker->tally;
     int64_t share_ms = tally->share_at.ms;
     for (size_t i = 0; group == book->whole && i < book->groups_count; i++) {
@@ -155,7 +155,7 @@ static void derive_hour(const struct miner_book *book, struct payout_group *grou
     int64_t first = wall_seconds(now.wall) / HOUR_STEP_S - HOUR_STEPS + 1;
     int64_t first_s = came_at_s(&group->tally, now);
     int64_t last_s = wall_seconds(group->tally.share_at) + 1;
-    struct bucket periods[HOUR_PERIODS + 1] = {{0}};
+    struct bucket periods[HOUR_PERIODS + 1] = {};
     const struct chart_query query = {.first = first * HOUR_STEP_S / WORK_PERIOD_S,
                                       .count = HOUR_PERIODS + 1};
     if (first < 0 || last_s < first * HOUR_STEP_S || !read_chart(book, group, NULL, query, periods))
@@ -182,7 +182,7 @@ void miner_book_derive_hours(struct miner_book *book, struct now now)
 {
     struct rate *rate = &book->whole->tally.rate;
     struct last_hour *hour = &book->whole->hour;
-    struct bucket sums[HOUR_STEPS] = {{0}};
+    struct bucket sums[HOUR_STEPS] = {};
     for (size_t i = 0; i < book->groups_count; i++) {
         derive_hour(book, book->groups[i], sums, now);
         rate->started = mono_min(rate->started, book->groups[i]->tally.rate.started);

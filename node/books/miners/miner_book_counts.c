@@ -118,7 +118,7 @@ struct worker_counts miner_book_count_workers(const struct miner_book *book,
 {
     const struct payout_group *group =
         payout == NULL ? book->whole : miner_book_group(book, payout);
-    struct worker_counts counts = {{0}};
+    struct worker_counts counts = {};
     if (group == NULL)
         return counts;
     if (book->workers.count >= WORKERS_COUNTED_AHEAD)
@@ -132,7 +132,7 @@ struct worker_counts miner_book_count_workers(const struct miner_book *book,
 
 struct activity_counts miner_book_count_own(const struct miner_book *book, struct now now)
 {
-    struct activity_counts counts = {{0}};
+    struct activity_counts counts = {};
     if (book->workers.count >= WORKERS_COUNTED_AHEAD)
         return book->activities;
     struct worker_walk walk = worker_order_walk(&book->workers, 0);

@@ -145,9 +145,9 @@ struct saved_address miner_book_read_address(struct bytes_view value)
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     struct tally_shape shape;
     struct payout_group group = {.origin = ORIGIN_UNKNOWN, .is_counted = true};
-    struct released_rings rings = {0};
+    struct released_rings rings = {};
     if (head_fields(&codec, ADDRESS_VERSION, &shape) &&
-        address_fields(&codec, &group, shape, &rings, (struct now){.wall = {0}}) == 0) {
+        address_fields(&codec, &group, shape, &rings, (struct now){.wall = {}}) == 0) {
         group.origin = origin_field(&codec, ORIGIN_UNKNOWN);
         address_end_fields(&codec, &group);
     }
@@ -373,7 +373,7 @@ static bool load_group(void *context, struct bytes_view key, struct bytes_view v
         return false;
     struct payout_group *group =
         miner_book_add_group(load->book, &payout, ORIGIN_UNKNOWN, load->now);
-    struct released_rings rings = {0};
+    struct released_rings rings = {};
     uint32_t workers = address_fields(&codec, group, shape, &rings, load->now);
     load->has_new_records |= shape.version == ADDRESS_VERSION;
     if (shape.version < ADDRESS_VERSION) {

@@ -31,7 +31,7 @@ struct bucket released_rings_get(const struct released_rings *rings, bool is_wee
 {
     const struct released_ring *ring = &rings->of[is_week];
     if (number < 0 || number > ring->newest || ring->newest - number >= CHART_STEPS(is_week))
-        return (struct bucket){0};
+        return (struct bucket){};
     return ring->buckets[number % CHART_STEPS(is_week)];
 }
 

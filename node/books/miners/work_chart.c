@@ -61,7 +61,7 @@ static void decode_quarter(struct bytes_view value, struct chart_quarter *quarte
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     codec_version(&codec, VERSION);
     while (codec_has_more(&codec)) {
-        struct bucket step = {0};
+        struct bucket step = {};
         size_t index = 0;
         step_fields(&codec, &index, &step);
         if (codec_is_ok(&codec) && shares_of(&step) > shares_of(&quarter->steps[index]))
@@ -128,7 +128,7 @@ static bool read_rings(struct store *store, const struct chart_query *query, str
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     if (found != FOUND_YES || !codec_version(&codec, RINGS_VERSION))
         return found != FOUND_LATER;
-    struct released_rings rings = {0};
+    struct released_rings rings = {};
     released_rings_fields(&codec, &rings, false);
     for (int64_t i = 0; i < query->count; i++) {
         steps[i] = released_rings_get(&rings, query->is_week, query->first + i);
@@ -168,7 +168,7 @@ static bool merge_hours(struct chart_quarter *quarter)
         if (i % HOUR_PERIODS == 0 || shares_of(&quarter->steps[i]) == 0)
             continue;
         bucket_add(&quarter->steps[i - i % HOUR_PERIODS], quarter->steps[i]);
-        quarter->steps[i] = (struct bucket){0};
+        quarter->steps[i] = (struct bucket){};
         is_changed = true;
     }
     return is_changed;

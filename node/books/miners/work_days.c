@@ -60,7 +60,7 @@ static void log_entry(struct work_days *days, struct work_entry *entry, double b
                                                      entry->name, *sum, best_difficulty});
     entry->day_work[place_of(sum)] += sum->own_work;
     add_to_chart(entry, sum);
-    *sum = (struct work_sum){0};
+    *sum = (struct work_sum){};
 }
 
 static void log_address(struct work_days *days, struct work_address *address, const char *name,
@@ -72,7 +72,7 @@ static void log_address(struct work_days *days, struct work_address *address, co
     work_chart_add(&days->periods, &address->unlogged);
     work_log_append(&days->log, &(struct logged_row){WORK_OF_ADDRESS, &address->payout, name,
                                                      address->unlogged, best_difficulty});
-    address->unlogged = (struct work_sum){0};
+    address->unlogged = (struct work_sum){};
 }
 
 void work_days_log(struct work_days *days, struct work_entry *entry)
@@ -128,7 +128,7 @@ static double unlogged_work(const struct work_entry *entry, size_t place)
 static void close_day(struct work_days *days, struct work_address *address, size_t place)
 {
     struct open_day *day = &address->days[place];
-    struct work_list list = {0};
+    struct work_list list = {};
     if (!day->has_work)
         return;
     day->has_work = false;
@@ -320,7 +320,7 @@ void work_days_release(struct work_days *days, struct work_entry *entry, bool ha
 
 void work_days_release_address(struct work_days *days, struct work_address *address)
 {
-    address->unlogged = (struct work_sum){0};
+    address->unlogged = (struct work_sum){};
     if (address->count == 0) {
         work_table_remove(&days->table, address);
         return;
@@ -431,7 +431,7 @@ bool work_days_load(struct work_days *days)
 
 struct work_days *work_days_new(const struct env *env, struct store *store)
 {
-    struct work_days *days = work_days_new_empty(env, store, &(struct work_statistics){0});
+    struct work_days *days = work_days_new_empty(env, store, &(struct work_statistics){});
     if (days == NULL || work_days_load(days))
         return days;
     work_days_free(days);
@@ -544,7 +544,7 @@ enum found work_days_read_part(struct work_days *days, const struct script *payo
                                struct work_part part, struct work_list *list)
 {
     struct work_address *address = work_table_find_address(&days->table, payout);
-    struct work_list open = {0};
+    struct work_list open = {};
     size_t place = (size_t)day % OPEN_DAYS;
     enum found found = work_records_read(days->records, payout, day, part, list);
     if (found == FOUND_LATER || address == NULL || address->days[place].number != day ||

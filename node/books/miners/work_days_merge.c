@@ -94,7 +94,7 @@ bool work_days_shorten_log(struct work_days *days)
         return true;
     if (!is_merging(merge))
         begin_merge(days);
-    merge->step_at = (struct mono_time){0};
+    merge->step_at = (struct mono_time){};
     return false;
 }
 

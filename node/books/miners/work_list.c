@@ -24,7 +24,7 @@ static bool work_part_skips(struct work_part part, const struct worker_work *wor
 void work_list_clear(struct work_list *list)
 {
     free(list->items);
-    *list = (struct work_list){0};
+    *list = (struct work_list){};
 }
 
 void work_list_append(struct work_list *list, const struct worker_work *work)

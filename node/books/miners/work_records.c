@@ -304,7 +304,7 @@ bool work_key_narrow_stored(struct store *store, enum record_kind kind,
 {
     struct key_search search = {after, next};
     struct day_key key = work_key_encode(&after->payout, after->day);
-    uint8_t above[DAY_KEY_SIZE_MAX + 1] = {0};
+    uint8_t above[DAY_KEY_SIZE_MAX + 1] = {};
     memcpy(above, key.bytes, key.size);
     const struct record_walk walk = {.kind = kind,
                                      .from = {above, key.size + 1},

@@ -50,7 +50,7 @@ static bool remove_copy(struct store *store)
 
 static bool find_first_day(const struct work_days *days, int64_t *first_day)
 {
-    int64_t newest[COPIED_DAYS] = {0};
+    int64_t newest[COPIED_DAYS] = {};
     struct work_key key = {.day = 0};
     size_t count = 0;
     enum found found;
@@ -65,7 +65,7 @@ static bool find_first_day(const struct work_days *days, int64_t *first_day)
 static bool copy_days(struct store *store, struct work_days *days, int64_t first_day)
 {
     struct work_key key = {.day = first_day};
-    struct work_list list = {0};
+    struct work_list list = {};
     enum found found;
     struct buffer value = buffer_init(SIZE_MAX);
     while ((found = work_days_next(days, &key)) == FOUND_YES &&

@@ -307,7 +307,7 @@ double aux_book_paid_part(const struct aux_book *book, const struct script *payo
 
 static struct aux_tips count_tips(const struct aux_book *book, int64_t from_s, int64_t until_s)
 {
-    struct aux_tips tips = {0};
+    struct aux_tips tips = {};
     for (const struct aux_link *link = book->newest; link != NULL; link = link->older) {
         if (link->time < from_s || link->time <= until_s - TIPS_SPAN_S)
             break;

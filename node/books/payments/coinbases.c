@@ -178,7 +178,7 @@ static enum found continue_search(struct store *store, enum coin coin,
                                   struct coinbase_search *search)
 {
     const uint8_t prefix = (uint8_t)coin;
-    uint8_t bytes[STORE_KEY_SIZE_MAX] = {0};
+    uint8_t bytes[STORE_KEY_SIZE_MAX] = {};
     struct searching searching = {.store = store, .coin = coin, .search = search};
     // One more zero byte makes the lowest key above the last one.
     const struct bytes_view from = {bytes, search->last_size == 0 ? 0 : search->last_size + 1};
@@ -261,7 +261,7 @@ static bool find_unknown(void *context, struct bytes_view key, struct bytes_view
 
 enum found coinbases_next_unknown(struct store *store, struct block_coinbase *last)
 {
-    uint8_t key[KEY_SIZE + 1] = {0}; // the lowest key above that of *last
+    uint8_t key[KEY_SIZE + 1] = {}; // the lowest key above that of *last
     struct unknown_walk walk = {.last = last};
     write_key(last, key);
     enum found found =

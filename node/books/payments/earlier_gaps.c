@@ -82,7 +82,7 @@ static bool take_record(void *context, struct bytes_view key, struct bytes_view 
 
 static bool next_record(struct cursor *cursor)
 {
-    uint8_t after[KEY_SIZE + 1] = {0};
+    uint8_t after[KEY_SIZE + 1] = {};
     memcpy(after, cursor->record.key, KEY_SIZE);
     const struct record_walk walk = {.kind = cursor->kind,
                                      .from = {after, cursor->has_record ? sizeof(after) : 0},

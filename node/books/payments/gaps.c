@@ -85,6 +85,6 @@ void gaps_fields(struct codec *codec, struct gaps *gaps)
         gap->cause = codec_enum(codec, "cause", gap->cause, GAP_CAUSES_COUNT);
         codec_i64(codec, "since", &gap->since_s);
         codec_i64(codec, "until", &gap->until_s);
-        codec_i64(codec, "height", &(int64_t){0}); // only earlier releases use it
+        codec_i64(codec, "height", &(int64_t){}); // only earlier releases use it
     }
 }

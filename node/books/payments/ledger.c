@@ -185,7 +185,7 @@ struct ledger_list ledger_found(const struct ledger *ledger, enum coin coin)
 struct ledger_finds ledger_count_found(const struct ledger *ledger, enum coin coin, enum finds of)
 {
     const struct block_array *found = &ledger->books[coin].found;
-    struct ledger_finds finds = {0};
+    struct ledger_finds finds = {};
     for (size_t i = 0; i < found->count; i++) {
         const struct ledger_block *block = found->items[i];
         if (of != FINDS_ALL && block->is_solo != (of == FINDS_SOLO))

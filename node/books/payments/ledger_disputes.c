@@ -99,7 +99,7 @@ void ledger_review_disputes(struct ledger *ledger, enum coin coin, bool is_cut_o
     struct coin_book *book = &ledger->books[coin];
     struct dispute_tracker *tracker = &book->disputes;
     const struct header_node *best = find_best(ledger, coin);
-    const struct hash256 best_id = best != NULL ? best->id : (struct hash256){{0}};
+    const struct hash256 best_id = best != NULL ? best->id : (struct hash256){};
     if (tracker->is_current && is_cut_off == tracker->is_cut_off &&
         hash_equal(&best_id, &tracker->best))
         return;

@@ -70,7 +70,7 @@ static enum block_state state_of(enum found found, const struct buffer *value)
 // Saves the later one of the states that the two stores have for a block, and returns it.
 static enum block_state merge_state(struct coin_merge *coin, struct bytes_view block_key)
 {
-    uint8_t bytes[BLOCK_KEY_SIZE + 1] = {0};
+    uint8_t bytes[BLOCK_KEY_SIZE + 1] = {};
     const struct bytes_view key = {bytes, sizeof(bytes)};
     struct buffer *value = &coin->value;
     memcpy(bytes, block_key.data, BLOCK_KEY_SIZE);

@@ -85,7 +85,7 @@ static bool goes_before(enum quota quota, const struct ledger_block *block,
 // none.
 static bool trim_scanned(struct ledger *ledger, struct coin_book *book)
 {
-    size_t counts[QUOTAS_COUNT] = {0};
+    size_t counts[QUOTAS_COUNT] = {};
     for (size_t i = book->blocks.count; i > 0; i--) {
         enum quota quota = quota_of(book->blocks.items[i - 1]);
         if ((quota == QUOTA_SOLO || quota == QUOTA_SCANNED) &&
@@ -102,7 +102,7 @@ bool ledger_trim(struct ledger *ledger, struct coin_book *book)
     struct ledger_block *const *items = book->blocks.items;
     size_t stored_max = book->coin == COIN_AUX ? LEDGER_AUX_MAX : LEDGER_OWN_MAX;
     // For each quota, `first` gets the index of the block that is to be removed first.
-    size_t counts[QUOTAS_COUNT] = {0}, first[QUOTAS_COUNT] = {0};
+    size_t counts[QUOTAS_COUNT] = {}, first[QUOTAS_COUNT] = {};
     if (!book->wants_trim)
         return false;
     for (size_t i = 0; i < book->blocks.count; i++) {

@@ -235,7 +235,7 @@ enum found payment_walk_read(struct store *store, struct payment_walk *walk,
     const uint8_t coin = (uint8_t)walk->coin;
     struct walking walking = {.walk = walk, .page = page};
     size_t count = 1;
-    *page = (struct payment_page){0};
+    *page = (struct payment_page){};
     enum found may_have = may_have_payments(store, walk);
     walk->is_done |= may_have == FOUND_NO;
     if (may_have != FOUND_YES)
@@ -278,7 +278,7 @@ void payment_page_clear(struct payment_page *page)
 {
     free(page->payments.items);
     free(page->runs);
-    *page = (struct payment_page){0};
+    *page = (struct payment_page){};
 }
 
 bool payment_walk_resume(struct payment_walk *walk, const char *text)

@@ -142,7 +142,7 @@ static struct u256 rank_of(const struct standings_entry *entry, const struct sta
 {
     uint32_t streak =
         query->period == STANDINGS_ALL ? entry->streak_longest_days : entry->streak_days;
-    struct hash256 inverted = {{0}};
+    struct hash256 inverted = {};
     for (size_t i = 0; i < sizeof(inverted.bytes) && entry->shares > 0; i++)
         inverted.bytes[i] = (uint8_t)~entry->best.bytes[i];
     switch (query->kind) {

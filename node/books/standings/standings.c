@@ -231,7 +231,7 @@ bool standings_follow(struct standings *standings, bool is_catching_up)
     if (was_saving)
         saved_step(saved, &standings->settled);
     if (!hash_equal(&standings->followed, &tip.id)) {
-        standings->followed = (struct hash256){{0}};
+        standings->followed = (struct hash256){};
         standings->effort = 0;
         if (!state_can_continue(&standings->settled, standings->chain) &&
             (saved->is_saving || !rebuild(standings, &tip)))

@@ -21,7 +21,7 @@
 static struct curve_x public_text(const uint8_t secret[CURVE_SECRET_SIZE],
                                   char out[V2_URL_KEY_SIZE])
 {
-    struct curve_x key = {{0}};
+    struct curve_x key = {};
     (void)curve_public(secret, &key); // the secret was validated when read or created
     v2_url_write_key(&key, out);
     return key;

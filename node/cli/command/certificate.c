@@ -93,7 +93,7 @@ static bool read_input(struct v2_whole_certificate *certificate, struct error *e
 static int install(const struct command_line *line, struct node_client *node)
 {
     const char *path = line->arguments[0];
-    struct v2_whole_certificate certificate = {0};
+    struct v2_whole_certificate certificate = {};
     char until[CALENDAR_TEXT_SIZE];
     struct error error;
     bool is_read = strcmp(path, "-") == 0 ? read_input(&certificate, &error)

@@ -23,7 +23,7 @@ static const struct command_option pool_new_options[] = {
      "can start from",
      false},
     POOL_DAEMON_OPTIONS,
-    {0},
+    {},
 };
 
 static const struct command_option pool_upgrade_options[] = {
@@ -33,7 +33,7 @@ static const struct command_option pool_upgrade_options[] = {
      "second coin that the same work mines, as for \"pool new\". Default: that of the previous "
      "pool; after version 1, that of a new pool",
      false},
-    {0},
+    {},
 };
 
 const struct command_verb command_pool_verbs[] = {
@@ -52,17 +52,17 @@ const struct command_verb command_pool_verbs[] = {
      false},
     {"secret", "", "create a secret for a private pool; all its nodes need the same one", NULL,
      false},
-    {0},
+    {},
 };
 
 static const struct command_option account_add_options[] = {
     {"role", "viewer|operator|admin", "permissions of the account", true},
-    {0},
+    {},
 };
 
 static const struct command_option account_totp_options[] = {
     {"remove", NULL, "turn off two-factor sign-in", false},
-    {0},
+    {},
 };
 
 const struct command_verb command_account_verbs[] = {
@@ -72,26 +72,26 @@ const struct command_verb command_account_verbs[] = {
     {"password", "NAME", "change the password of an account and end its sessions", NULL, false},
     {"totp", "NAME", "turn on two-factor sign-in with time-based codes (TOTP)",
      account_totp_options, false},
-    {0},
+    {},
 };
 
 static const struct command_option token_create_options[] = {
     {"role", "viewer|operator|admin", "permissions of the token", true},
     {"label", "TEXT", "purpose of the token, shown in lists", true},
     {"expires", "TIME", "lifetime, for example 30d or 12h, or never. Default: 90d", false},
-    {0},
+    {},
 };
 
 const struct command_verb command_token_verbs[] = {
     {"create", "", "create a token and print it, once only", token_create_options, false},
     {"list", "", "list all tokens, without their secrets", NULL, false},
     {"revoke", "ID", "revoke a token", NULL, false},
-    {0},
+    {},
 };
 
 static const struct command_option authority_sign_options[] = {
     {"for", "TIME", "lifetime of the certificate, from 1d to 3650d. Default: 180d", false},
-    {0},
+    {},
 };
 
 const struct command_verb command_authority_verbs[] = {
@@ -99,13 +99,13 @@ const struct command_verb command_authority_verbs[] = {
     {"sign", "FILE SERVER-KEY",
      "print a certificate for the server key of a node, signed with the authority key in FILE",
      authority_sign_options, false},
-    {0},
+    {},
 };
 
 static const struct command_option certificate_install_options[] = {
     {"new-authority", NULL, "accept a different authority key; miners then need its public key",
      false},
-    {0},
+    {},
 };
 
 const struct command_verb command_certificate_verbs[] = {
@@ -114,7 +114,7 @@ const struct command_verb command_certificate_verbs[] = {
      "check and save a certificate, and reload a running node. With - as FILE, it is read from "
      "standard input",
      certificate_install_options, false},
-    {0},
+    {},
 };
 
 #define DATE_OPTIONS                                                                               \
@@ -151,7 +151,7 @@ const struct command_option command_payouts_options[] = {
                   "CoinTracking. Default: comma",
      false},
     {"json", NULL, "print all fields as JSON", false},
-    {0},
+    {},
 };
 
 const struct command_option command_statement_options[] = {
@@ -166,7 +166,7 @@ const struct command_option command_statement_options[] = {
     {"csv", NULL, "print a CSV file", false},
     FORMAT_OPTION,
     {"json", NULL, "print all fields as JSON", false},
-    {0},
+    {},
 };
 
 const struct command_option command_work_options[] = {
@@ -175,5 +175,5 @@ const struct command_option command_work_options[] = {
     {"restored", NULL, "for databases: print the newest three days of the last restored backup",
      false},
     {"scope", NULL, "for databases: print your own addresses and the last restore as JSON", false},
-    {0},
+    {},
 };

@@ -8,7 +8,7 @@ static bool read_day(const struct command_line *line, const char *option,
                      char out[CALENDAR_TEXT_SIZE])
 {
     const char *text = command_line_value(line, option);
-    struct typed_date date = {0};
+    struct typed_date date = {};
     out[0] = '\0';
     if (text == NULL)
         return true;

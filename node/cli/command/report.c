@@ -52,7 +52,7 @@ int command_report(struct command_line *line)
     json_write_bool(&writer, "waits_for_setup",
                     knows_data && setup_notice_read(line->config.data, notice));
     write_text(&facts, "}}");
-    fault_report_write(&line->config, &facts, NULL, (struct now){0}, &text);
+    fault_report_write(&line->config, &facts, NULL, (struct now){}, &text);
     fwrite(text.data, 1, text.size, stdout);
     buffer_clear(&facts);
     buffer_clear(&text);

@@ -3,7 +3,7 @@
 
 static const struct command_option json_option[] = {
     {"json", NULL, "print all fields as JSON", false},
-    {0},
+    {},
 };
 
 static const struct command_option restore_options[] = {
@@ -11,12 +11,12 @@ static const struct command_option restore_options[] = {
     {"all", NULL, "also replace that node's accounts, audit log, Stratum V2 keys and secret",
      false},
     {"json", NULL, "print the result as JSON", false},
-    {0},
+    {},
 };
 
 static const struct command_option reset_options[] = {
     {"yes", NULL, "do not ask for confirmation", false},
-    {0},
+    {},
 };
 
 static const struct command_option status_options[] = {
@@ -28,7 +28,7 @@ static const struct command_option status_options[] = {
     {"live", NULL, "also succeed while the node waits for its setup, for health checks", false},
     {"strict", NULL,
      "like --check, but also fail on any loss of money, and if your full node has failed", false},
-    {0},
+    {},
 };
 
 static const struct command_option workers_options[] = {
@@ -36,7 +36,7 @@ static const struct command_option workers_options[] = {
     {"silent", NULL, "only connected workers that send no shares", false},
     {"low", NULL, "only workers below half of their usual hashrate", false},
     {"json", NULL, "print all fields as JSON", false},
-    {0},
+    {},
 };
 
 static const struct command_option invite_options[] = {
@@ -44,29 +44,29 @@ static const struct command_option invite_options[] = {
     {"new-secret", NULL, "first replace the pool's secret, which disconnects all other nodes",
      false},
     {"json", NULL, "print all fields as JSON", false},
-    {0},
+    {},
 };
 
 static const struct command_option audit_options[] = {
     {"limit", "N", "maximum number of entries. Default: 50", false},
-    {0},
+    {},
 };
 
 static const struct command_option ban_options[] = {
     {"miners", NULL, "ban miners instead of a node", false},
     {"for", "TIME", "duration, for example 1d, 12h or 30m. Default: 1d", false},
     {"reason", "TEXT", "reason, for the audit log", false},
-    {0},
+    {},
 };
 
 static const struct command_option unban_options[] = {
     {"miners", NULL, "remove a ban of miners instead of a node", false},
-    {0},
+    {},
 };
 
 static const struct command_option help_options[] = {
     {"all", NULL, "list all commands, not only the common ones", false},
-    {0},
+    {},
 };
 
 #define JSON_HELP "--json prints all fields for scripts; docs/reference/api.md describes them."
@@ -448,5 +448,5 @@ const struct command command_table[] = {
      .run = command_completion},
     {"version", COMMAND_GROUP_ABOUT, "", "print version, copyright and licence",
      .description = "The same as \"shoal --version\".", .run = command_version},
-    {0},
+    {},
 };

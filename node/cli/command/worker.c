@@ -133,7 +133,7 @@ struct connections {
 
 static struct command_connection connection_of(struct json_value row)
 {
-    struct command_connection connection = {0};
+    struct command_connection connection = {};
     struct show_text peer = show_get_text(row, "peer");
     const char *port = strrchr(peer.value, ':');
     json_to_u64(json_get(row, "session"), &connection.session);
@@ -186,7 +186,7 @@ struct command_connection *command_worker_connections(struct node_client *client
                                                       const struct command_worker *worker,
                                                       size_t *count, struct error *error)
 {
-    struct connections list = {0};
+    struct connections list = {};
     if (!gather_connections(client, worker, &list, error)) {
         free(list.items);
         return NULL;

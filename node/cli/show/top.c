@@ -72,7 +72,7 @@ const char *top_wants(const struct top *top, size_t i)
 
 static struct json_value root_of(const struct top *top, enum top_document document)
 {
-    struct json_value none = {0};
+    struct json_value none = {};
     return top->documents[document] == NULL ? none : json_root(top->documents[document]);
 }
 

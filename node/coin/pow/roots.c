@@ -80,8 +80,8 @@ static void hash_in_lanes(const struct roots_engine *engine, const struct roots_
                           size_t count, struct hash256 *hashes)
 {
     struct lane lanes[ROOTS_MAX];
-    uint32_t states[8][ROOTS_MAX] = {{0}};
-    uint8_t digests[ROOTS_MAX][64] = {{0}};
+    uint32_t states[8][ROOTS_MAX] = {};
+    uint8_t digests[ROOTS_MAX][64] = {};
     const uint8_t *blocks[ROOTS_MAX];
     size_t longest = 0;
     for (size_t i = 0; i < count; i++) {

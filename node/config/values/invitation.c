@@ -117,7 +117,7 @@ static bool read_seed(struct bytes_view value, struct invitation *invitation, st
 
 static bool read_secret(struct bytes_view value, struct invitation *invitation, struct error *error)
 {
-    static const uint8_t zeros[INVITATION_SECRET_SIZE] = {0};
+    static const uint8_t zeros[INVITATION_SECRET_SIZE] = {};
     if (invitation->secret[0] != '\0')
         return fail(error, MALFORMED "it has two secrets");
     if (value.size != INVITATION_SECRET_SIZE || memcmp(value.data, zeros, value.size) == 0)

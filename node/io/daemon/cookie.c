@@ -76,7 +76,7 @@ static void take_file(struct cookie *cookie, const char *bytes, size_t size)
 {
     bool is_conf = is_configuration(cookie->path);
     char *text = memory_new(2 * size + 1, 1);
-    struct error wrong = {0};
+    struct error wrong = {};
     struct buffer plain = buffer_init_fixed(text, 2 * size + 1);
     bool is_taken =
         text_file_decode(bytes, size, &plain, &wrong) &&

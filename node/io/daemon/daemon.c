@@ -214,7 +214,7 @@ static bool describe_refusal(const struct daemon_client *client, const struct ht
 
 static void report(struct daemon_call *call, const struct http_answer *answer)
 {
-    struct error error = {0};
+    struct error error = {};
     struct daemon_answer reported = {.status = answer->status, .duration_ms = answer->duration_ms};
     if (answer->result != HTTP_OK) {
         describe_failure(call->client, answer, &error);
@@ -271,7 +271,7 @@ static bool send_call(struct daemon_call *call)
         .answered = on_answer,
         .context = call,
     };
-    call->sieve = (struct template_sieve){0};
+    call->sieve = (struct template_sieve){};
     call->cookie = client->cookies_count;
     call->skips_keys = client->skips_keys;
     call->exchange = http_client_start(client->http, &request);
@@ -298,7 +298,7 @@ static void stop_waiting(struct daemon_call *call)
 // Sends the call if there is a new cookie, else reports why not.
 static void continue_call(struct daemon_call *call, const struct error *error)
 {
-    struct buffer empty = {0};
+    struct buffer empty = {};
     const struct http_answer refused = {.result = HTTP_OK, .status = 401, .body = &empty};
     bool has_new = call->cookie != call->client->cookies_count;
     if (call->was_refused) {
@@ -330,7 +330,7 @@ static void on_cookie(void *context, void *data)
 {
     struct daemon_client *client = context;
     struct cookie *cookie = data;
-    struct error error = {0};
+    struct error error = {};
     client->is_reading = false;
     if (cookie == NULL) {
         describe_blocked(client, &error);
@@ -473,7 +473,7 @@ static void on_answer(void *context, const struct http_answer *answer)
     }
     call->has_retried = true;
     if (call->cookie != client->cookies_count)
-        continue_call(call, &(struct error){0});
+        continue_call(call, &(struct error){});
     else if (!wait_for_cookie(call, &error))
         continue_call(call, &error);
 }

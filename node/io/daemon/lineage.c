@@ -61,7 +61,7 @@ static void take_fork(struct lineage *lineage, const char *id)
 void lineage_take(struct lineage *lineage, struct json_value result)
 {
     char text[65] = "";
-    struct hash256 id = {{0}};
+    struct hash256 id = {};
     if (json_to_text(result, text, sizeof(text)) && hash_from_display(&id, text))
         hash_to_display(&id, text);
     else

@@ -139,7 +139,7 @@ static void on_batch(void *context, const struct daemon_answer *answer)
         return;
     }
     json_free(json);
-    struct error error = {0};
+    struct error error = {};
     *many->spec.has_batch = false;
     if (!send_singles(many, &error))
         end(many, error.text);
@@ -149,8 +149,8 @@ static void on_single(void *context, const struct daemon_answer *answer)
 {
     struct many_slot *slot = context;
     struct many *many = slot->many;
-    struct error error = {0};
-    struct rpc_reply reply = {0};
+    struct error error = {};
+    struct rpc_reply reply = {};
     if (answer->body == NULL) {
         end(many, answer->error->text);
         return;

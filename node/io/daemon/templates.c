@@ -45,7 +45,7 @@ void templates_want_on(struct backend *backend, const struct hash256 *tip)
 
 void backend_refresh(struct backend *backend)
 {
-    templates_want_on(backend, &(struct hash256){{0}});
+    templates_want_on(backend, &(struct hash256){});
 }
 
 bool backend_is_parsing(const struct backend *backend)

@@ -110,7 +110,7 @@ static int connect_name(struct net_connection *connection, struct net_dial *dial
 static int connect_tcp(struct net_connection *connection, uv_connect_t *request,
                        const struct net_connect_options *options)
 {
-    struct sockaddr_storage address = {0};
+    struct sockaddr_storage address = {};
     int result = uv_ip4_addr(options->host, options->port, (struct sockaddr_in *)&address);
     if (result != 0)
         result = uv_ip6_addr(options->host, options->port, (struct sockaddr_in6 *)&address);

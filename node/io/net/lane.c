@@ -121,7 +121,7 @@ static void *run_thread(void *context)
     if (lane->options.is_low_priority)
         setpriority(PRIO_PROCESS, 0, NICENESS); // on Linux this applies to the calling thread only
     if (lane->options.is_batched)
-        pthread_setschedparam(pthread_self(), SCHED_BATCH, &(struct sched_param){0});
+        pthread_setschedparam(pthread_self(), SCHED_BATCH, &(struct sched_param){});
     pthread_mutex_lock(&lane->mutex);
     while (!lane->is_closed) {
         struct net_call *call = TAILQ_FIRST(&lane->calls[CALL_WAITING]);

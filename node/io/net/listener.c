@@ -197,7 +197,7 @@ static int bind_tcp(struct net_listener *listener, struct net_target *target)
                          : 0;
     int result = bind_to(listener, (const struct sockaddr *)&target->address, flags);
     if (result == UV_EAFNOSUPPORT && target->is_any_family) {
-        struct sockaddr_in6 any = {0};
+        struct sockaddr_in6 any = {};
         memcpy(&any, &target->address, sizeof(any));
         struct sockaddr_in v4 = {.sin_family = AF_INET, .sin_port = any.sin6_port};
         result = bind_to(listener, (const struct sockaddr *)&v4, 0);
@@ -205,7 +205,7 @@ static int bind_tcp(struct net_listener *listener, struct net_target *target)
     net_tcp_set_options(&listener->uv.tcp);
     if (result == 0)
         result = uv_listen(&listener->uv.stream, BACKLOG, on_connection);
-    struct sockaddr_storage bound = {0};
+    struct sockaddr_storage bound = {};
     int size = sizeof(bound);
     if (result == 0 && uv_tcp_getsockname(&listener->uv.tcp, (struct sockaddr *)&bound, &size) == 0)
         net_address_from_socket((const struct sockaddr *)&bound, &listener->bound);
@@ -313,7 +313,7 @@ static bool switch_on(int descriptor, int level, int option)
 // cannot bind.
 int net_listener_share_port(const struct net_listener *listener)
 {
-    struct sockaddr_storage address = {0};
+    struct sockaddr_storage address = {};
     socklen_t size = sizeof(address);
     uv_os_fd_t listening = -1;
     if (uv_fileno(&listener->uv.handle, &listening) != 0 ||

@@ -23,7 +23,7 @@ struct net_wake {
 
 struct wall_time net_wall_clock(void *)
 {
-    uv_timeval64_t time = {0};
+    uv_timeval64_t time = {};
     uv_gettimeofday(&time);
     return (struct wall_time){.ms = time.tv_sec * 1000 + time.tv_usec / 1000};
 }

@@ -16,7 +16,7 @@ union descriptors_room {
 
 bool net_message_send(int socket, const struct net_message *message)
 {
-    union descriptors_room control = {.bytes = {0}};
+    union descriptors_room control = {.bytes = {}};
     struct net_message copy = *message;
     struct iovec text = {.iov_base = copy.text, .iov_len = strlen(copy.text) + 1};
     struct msghdr header = {.msg_iov = &text, .msg_iovlen = 1};

@@ -45,7 +45,7 @@ static void run(void *data, struct net_call *)
 {
     static const struct addrinfo hints = {.ai_socktype = SOCK_DGRAM, .ai_protocol = IPPROTO_UDP};
     struct name_lookup *lookup = data;
-    uv_getaddrinfo_t request = {0};
+    uv_getaddrinfo_t request = {};
     uv_loop_t own;
     lookup->status = uv_loop_init(&own);
     if (lookup->status != 0)

@@ -87,10 +87,10 @@ static bool use_device(struct router *router, struct UPNPUrls *urls, struct IGDd
 
 bool router_find(struct router *router, const char *url, struct net_port_map_failure *failure)
 {
-    struct UPNPUrls urls = {0};
-    struct IGDdatas data = {0};
+    struct UPNPUrls urls = {};
+    struct IGDdatas data = {};
     int found = 0;
-    *router = (struct router){0};
+    *router = (struct router){};
     if (url != NULL) {
         found = UPNP_GetIGDFromUrl(url, &urls, &data, router->own_address, ROUTER_ADDRESS_SIZE);
     } else {
@@ -129,7 +129,7 @@ static bool request_entry(const struct router *router, uint16_t outside_port, co
 {
     char outside[8];
     snprintf(outside, sizeof(outside), "%u", (unsigned)outside_port);
-    *entry = (struct upnp_entry){0};
+    *entry = (struct upnp_entry){};
     return UPNP_GetSpecificPortMappingEntry(router->control_url, router->service, outside, protocol,
                                             NULL, entry->client, entry->inside, entry->description,
                                             entry->enabled, entry->lease) == UPNPCOMMAND_SUCCESS;
@@ -222,7 +222,7 @@ bool router_map(const struct router *router, struct router_mapping *mapping,
 
 bool router_has_mapping(const struct router *router, const struct net_address *outside)
 {
-    struct ip present = {0};
+    struct ip present = {};
     struct upnp_entry entry;
     return request_outside(router, &present) && ip_equal(&present, &outside->ip) &&
            request_entry(router, outside->port, "TCP", &entry) &&

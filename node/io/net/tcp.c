@@ -181,7 +181,7 @@ void net_tcp_set_options(uv_tcp_t *tcp)
 
 bool net_connection_open(struct net_connection *connection)
 {
-    struct sockaddr_storage peer = {0};
+    struct sockaddr_storage peer = {};
     int size = sizeof(peer);
     connection->state = CONNECTION_OPEN;
     if (connection->uv.handle.type == UV_TCP) {
@@ -235,7 +235,7 @@ struct net_connection *net_connection_of_socket(struct net_loop *loop, int descr
                                                 size_t send_bytes_max)
 {
     struct net_connection *connection = net_connection_new(loop, send_bytes_max);
-    struct sockaddr_storage own = {0};
+    struct sockaddr_storage own = {};
     socklen_t size = sizeof(own);
     int result;
     if (getsockname(descriptor, (struct sockaddr *)&own, &size) == 0 && own.ss_family == AF_UNIX) {

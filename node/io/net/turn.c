@@ -116,7 +116,7 @@ void net_turn_end(struct net_loop *loop)
         return;
     turn->are_others_ready = false;
     read_some(&turn->others, count < OTHER_READS_MAX ? count : OTHER_READS_MAX, OTHER_SIZE,
-              &(struct reads){0});
+              &(struct reads){});
 }
 
 bool net_turn_after_batch(struct net_loop *loop, net_batch_ended *ended, void *context)

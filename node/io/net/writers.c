@@ -67,7 +67,7 @@ static void *run_writer(void *context)
 {
     struct net_writers *writers = context;
     // With this policy, a writer that wakes up does not preempt the loop or another program.
-    pthread_setschedparam(pthread_self(), SCHED_BATCH, &(struct sched_param){0});
+    pthread_setschedparam(pthread_self(), SCHED_BATCH, &(struct sched_param){});
     while (!writers->is_closed) {
         if (sem_wait(&writers->wake) != 0)
             continue;

@@ -102,7 +102,7 @@ static bool call(struct rpc_client *client, const char *method, const struct par
     rpc_end_call(&writer);
     client->method = method;
     client->is_good = false;
-    client->call = (struct daemon_call){0};
+    client->call = (struct daemon_call){};
     struct daemon_call_spec spec = {&body, CALL_TIMEOUT_MS, on_answered, client, ANSWER_SIZE_MAX};
     if (daemon_call_start(&client->call, &client->daemon, &spec, &problem)) {
         net_loop_run(client->loop);
@@ -220,7 +220,7 @@ static bool get_header(struct rpc_client *client, int64_t height, uint8_t header
 
 static bool try_headers(struct rpc_client *client, struct header_chain *chain, bool *fits)
 {
-    static const struct hash256 done = {{0}}; // the daemon has checked their proof of work
+    static const struct hash256 done = {}; // the daemon has checked their proof of work
     int64_t height = header_chain_anchor(chain)->height;
     uint8_t header[HEADER_SIZE];
     *fits = true;

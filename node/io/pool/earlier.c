@@ -95,7 +95,7 @@ static void note_if_set(const struct config *setup, const char *key, struct erro
 static struct error find_saved_keys(const struct config *config, bool has_other_coin)
 {
     char path[CONFIG_PATH_SIZE];
-    struct error keys = {0}, ignored;
+    struct error keys = {}, ignored;
     if (config_layer_of(config, "pool") == CONFIG_LAYER_SETUP)
         return keys;
     struct config *setup = memory_new(1, sizeof(*setup));

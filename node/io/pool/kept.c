@@ -159,7 +159,7 @@ static bool find_known(const char *data, const struct hash256 *id, struct pool *
 
 static bool find_pool(struct pool_kept *kept, const char *data, const struct pool *current)
 {
-    struct hash256 id = {{0}};
+    struct hash256 id = {};
     memcpy(id.bytes, kept->id, sizeof(kept->id));
     kept->pool = *current;
     return has_id(current, &id) || find_known(data, &id, &kept->pool);

@@ -13,7 +13,7 @@
 static struct hash256 hash_secret(const struct config *config)
 {
     uint8_t secret[CONFIG_SECRET_SIZE];
-    struct hash256 hash = {{0}};
+    struct hash256 hash = {};
     if (config_parse_secret(config->secret, secret))
         hash = sha256_tagged("shoal/stored-secret", secret, sizeof(secret));
     explicit_bzero(secret, sizeof(secret));
@@ -46,7 +46,7 @@ bool pool_secret_check_change(struct store *store, const struct config *config,
                               struct error *error)
 {
     char path[CONFIG_PATH_SIZE];
-    struct hash256 before = {{0}}, after = hash_secret(config);
+    struct hash256 before = {}, after = hash_secret(config);
     // Only the browser keeps the settings of a pool, and it has asked about the secret.
     if (is_meant(config, next) || (config_layer_of(config, "pool") <= CONFIG_LAYER_SETUP &&
                                    (pool_earlier_path(config->data, left, path) ||

@@ -40,7 +40,7 @@ static bool carries_nonce(const uint8_t *tx, const struct tx_summary *summary)
 // Reads the transactions after the header. False if they are malformed or missing.
 static bool parts_read(const uint8_t *block, size_t size, struct block_parts *parts)
 {
-    *parts = (struct block_parts){0};
+    *parts = (struct block_parts){};
     struct reader reader = reader_init(block, size);
     read_view(&reader, HEADER_SIZE);
     uint64_t count = read_varint(&reader);
@@ -85,7 +85,7 @@ static bool witnesses_match(const struct share *share, const struct block_parts 
 {
     if (!share->has_witness || !parts->has_nonce)
         return !share->has_witness && !parts->has_witness;
-    uint8_t bytes[64] = {0};
+    uint8_t bytes[64] = {};
     struct hash256 commitment;
     struct hash256 root = merkle_root(parts->wtxids, parts->count);
     memcpy(bytes, root.bytes, sizeof(root.bytes));
@@ -176,7 +176,7 @@ bool port_admit_empty_block(void *context, const struct chain_block *block, stru
         !target_bits_are_met(id, header->bits) || !take_place(port, id, now))
         return false;
     bool is_second_copy = hash_equal(id, &port->relayed);
-    port->relayed = (struct hash256){{0}};
+    port->relayed = (struct hash256){};
     return !is_second_copy;
 }
 

@@ -85,7 +85,7 @@ static void follow_daemon(struct chain_port *port)
 void chain_port_set_daemon_tip(struct chain_port *port, const struct hash256 *id)
 {
     port->has_no_daemon = id == NULL;
-    port->daemon_tip = id == NULL ? (struct hash256){{0}} : *id;
+    port->daemon_tip = id == NULL ? (struct hash256){} : *id;
     if (id == NULL)
         sharechain_set_daemon_tip(port->chain, NULL);
     follow_daemon(port);

@@ -208,7 +208,7 @@ static enum chain_fetch try_to_replace(struct chain_proof *proof, struct now now
         return fail(port, "its links credit less than their work suggests", now);
     }
     if (!proof_has_more_work(proof)) {
-        sharechain_other_set_used(port->chain, (struct wall_time){0});
+        sharechain_other_set_used(port->chain, (struct wall_time){});
         port->other_until = mono_after(now.mono, OTHER_LOST_MS);
         return CHAIN_FETCH_DONE;
     }

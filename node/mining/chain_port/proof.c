@@ -54,7 +54,7 @@ size_t port_link_locator(void *context, uint32_t oldest, struct hash256 *ids)
     struct chain_port *port = context;
     if (sharechain_link_verdict(port->chain, &port->stuck_link, NULL) == VERDICT_VALID) {
         port->wants_whole_proof = false;
-        port->stuck_link = (struct hash256){{0}};
+        port->stuck_link = (struct hash256){};
     }
     uint32_t served = served_from(port, oldest);
     uint32_t lowest = own_lowest(port);
@@ -334,7 +334,7 @@ enum chain_proof_result port_proof_step(struct chain_proof *proof, const uint8_t
                                         size_t size, struct chain_proof_state *state)
 {
     struct skeleton decoded;
-    *state = (struct chain_proof_state){0};
+    *state = (struct chain_proof_state){};
     enum chain_proof_result result = CHAIN_PROOF_BAD;
     if (skeleton_decode(proof->port->pool, skeleton, size, &decoded) &&
         stands_on_last(proof, &decoded))

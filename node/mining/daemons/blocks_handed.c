@@ -140,7 +140,7 @@ void blocks_handed_resume(struct blocks_handed *handed)
 {
     load(handed);
     for (size_t i = 0; i < handed->count; i++)
-        handed->items[i].offer_at = (struct mono_time){0};
+        handed->items[i].offer_at = (struct mono_time){};
 }
 
 void blocks_handed_result(struct blocks_handed *handed, const struct block_report *report)

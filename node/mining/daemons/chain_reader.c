@@ -170,7 +170,7 @@ static bool choose_block(struct chain_reader *reader)
     if (need != reader->need || height != reader->wanted_height) {
         reader->need = need;
         reader->wanted_height = height;
-        reader->wanted = (struct hash256){{0}};
+        reader->wanted = (struct hash256){};
         reader->daemon = need == NEED_SCAN ? LIMIT_DAEMONS : reader->old_daemon;
         reader->refusers = 0;
         reader->tries = 0;
@@ -222,7 +222,7 @@ static struct mono_time request(struct chain_reader *reader, struct now now)
         on_block_arrived(reader, NULL, 0, "no usable answer to getblock");
     // Each try begins with the question for the block's id. A daemon that is down does not answer
     // that, so an outage uses up no tries and is not mistaken for a refusal.
-    reader->wanted = (struct hash256){{0}};
+    reader->wanted = (struct hash256){};
     return reader->ask_at;
 }
 

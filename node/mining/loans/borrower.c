@@ -185,7 +185,7 @@ static struct loan_check on_check(void *context, enum coin coin, const struct by
 {
     const struct borrower_evidence evidence = evidence_of(context);
     struct block_template *lent =
-        block_template_decode(bytes->data, bytes->size, &(struct hash256){{0}});
+        block_template_decode(bytes->data, bytes->size, &(struct hash256){});
     struct loan_check check = {.verdict = LOAN_INVALID};
     if (lent != NULL)
         check = borrower_check(&evidence, coin, lent);
@@ -293,7 +293,7 @@ static void on_tips(void *context, const struct hash256 *tips, size_t count)
     if (!mines_empty_blocks(of) && may_log(borrower))
         log_event(borrower->core->log, LOG_INFO, "borrow", "no trusted lender, mining empty blocks",
                   LOG_TEXT("chain", chain_name(borrower, COIN_OWN)));
-    take(borrower, of, empty, &(struct loan_lender){.id = {{{0}}}});
+    take(borrower, of, empty, &(struct loan_lender){.id = {}});
 }
 
 // Puts the waiting template into use, if tips_limit allows. Returns when to try again; MONO_NEVER

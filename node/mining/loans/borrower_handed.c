@@ -88,7 +88,7 @@ void borrower_handed_excuse(struct borrower_handed *handed)
 
 void borrower_handed_clear(struct borrower_handed *handed)
 {
-    handed->ring = (struct ring){0};
+    handed->ring = (struct ring){};
 }
 
 static void report(struct borrower_handed *handed, const struct handed_over *block,

@@ -285,7 +285,7 @@ enum loan_receipt lender_complete(struct lender *lender, const struct bytes_view
 struct lender_view lender_view(const struct lender *lender)
 {
     if (lender == NULL)
-        return (struct lender_view){0};
+        return (struct lender_view){};
     struct loan_stats loans = swarm_loans(lender->swarm, lender->coin);
     return (struct lender_view){.is_on = is_on(lender->core),
                                 .has_refused = loans.has_refused,

@@ -107,7 +107,7 @@ static bool submit_aux_block(struct node_own_shares *own, const struct node_work
     bool is_news = false;
     struct buffer bytes = buffer_init(LIMIT_RPC_REPLY_SIZE);
     if (share_block_write(found, COIN_AUX, &bytes)) {
-        struct hash256 txid = {{0}};
+        struct hash256 txid = {};
         struct hash256 id = header_id(bytes.data);
         struct ledger_block *block =
             ledger_find(own->coins[COIN_AUX].blocks.books->ledger, COIN_AUX, &id);

@@ -68,12 +68,12 @@ struct self_check_sample *self_check_sample_new_fresh(struct node_work *work, en
     if (base == NULL)
         return NULL;
     // This script is valid on every chain. It is never paid, as the block has no proof of work.
-    const struct script script = script_p2pkh((const uint8_t[20]){0});
+    const struct script script = script_p2pkh((const uint8_t[20]){});
     const struct payee payee = jobs_payee(base, &(struct payee){script, script});
     static const struct team no_team;
     const struct stratum_job_request request = {
         .owner = base, .payee = &payee, .team = &no_team, .hashrate = 1};
-    struct stratum_commitment commitment = {0};
+    struct stratum_commitment commitment = {};
     struct coinbase_prefix prefix;
     struct stratum_share share = {
         .user = "", .owner = base, .payee = &payee, .commitment = &commitment, .prefix = &prefix};

@@ -377,7 +377,7 @@ static void build(void *data, struct net_call *)
     assert(is_written); // its transactions came in a reply of this limit, as hex
     // Dogecoin Core skips the AuxPoW of a proposal. A hash of zero meets every target.
     if (is_aux_block)
-        attempt->fault = aux_block_fault(block.data, block.size, &(struct hash256){{0}});
+        attempt->fault = aux_block_fault(block.data, block.size, &(struct hash256){});
     if (attempt->fault == NULL)
         proposal_write(attempt->proposal, block.data, block.size);
     struct coinbase_output *outputs = memory_new(COINBASE_OUTPUTS_MAX, sizeof(*outputs));

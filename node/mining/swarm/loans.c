@@ -101,7 +101,7 @@ void swarm_send_receipts(struct swarm *swarm, struct now now)
 struct loan_stats swarm_loans(const struct swarm *swarm, enum coin coin)
 {
     if (swarm->network == NULL)
-        return (struct loan_stats){0};
+        return (struct loan_stats){};
     return network_loans(swarm->network, coin, net_loop_now(swarm->core->loop));
 }
 

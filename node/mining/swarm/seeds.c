@@ -270,7 +270,7 @@ struct endpoint swarm_own_endpoint(struct swarm *swarm)
         own = (struct endpoint){.port = 0};
     const struct config_list *listen = &swarm->core->config->peer_listen;
     for (size_t i = 0; i < listen->count && !has_host(&own); i++) {
-        static const uint8_t any[16] = {0};
+        static const uint8_t any[16] = {};
         if (!swarm_parse_endpoint(listen->items[i], 0, &own) ||
             memcmp(own.address.bytes, any, sizeof(any)) == 0)
             own = (struct endpoint){.port = 0};

@@ -41,7 +41,7 @@ void choice_worked(struct pool_choice *choice, size_t pool, struct now now)
 {
     struct choice_pool *state = &choice->pools[pool];
     state->failures = 0;
-    state->retry_at = (struct mono_time){0};
+    state->retry_at = (struct mono_time){};
     state->worked_at = now.mono;
     if (state->healthy_since.ms == INT64_MAX)
         state->healthy_since = now.mono;

@@ -43,7 +43,7 @@ void foreign_work_set(struct stratum *stratum, struct stratum_feed *feed,
 {
     size_t room = job->extranonce2_size < COINBASE_EXTRANONCE_SIZE ? job->extranonce2_size
                                                                    : COINBASE_EXTRANONCE_SIZE;
-    const uint8_t zeros[UPSTREAM_EXTRANONCE_MAX] = {0};
+    const uint8_t zeros[UPSTREAM_EXTRANONCE_MAX] = {};
     struct buffer before = buffer_init(job->before_size + job->extranonce1_size);
     struct buffer after = buffer_init(job->extranonce2_size + job->after_size);
     write_bytes(&before, job->before, job->before_size);

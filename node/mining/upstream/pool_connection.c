@@ -337,7 +337,7 @@ static void begin_work(struct pool_connection *connection, const struct upstream
     connection->feed = open_feed(connection);
     if (stratum_feed_move(logins->options->stratum, login->waiting, connection->feed, SIZE_MAX,
                           pool_logins_now(logins)) > 0)
-        login->awaited_until = (struct mono_time){0};
+        login->awaited_until = (struct mono_time){};
     pool_logins_wake(logins);
 }
 

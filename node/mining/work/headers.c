@@ -21,7 +21,7 @@ void work_fetch_headers(struct node_work *work, const struct hash256 *tip)
 void work_daemons_changed(struct node_work *work)
 {
     work->is_fetching_headers = false;
-    work->daemon_header = (struct paced_fetch){0};
+    work->daemon_header = (struct paced_fetch){};
     struct coin_sources *sources = &work->coins[COIN_OWN].sources;
     if (sources->agreement.state == AGREEMENT_DIFFERS) // That template would renew the verdict.
         sources_drop_own(sources);

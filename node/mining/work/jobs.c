@@ -44,7 +44,7 @@ struct payee jobs_payee(const struct node_workbase *base, const struct payee *pa
 {
     struct payee paid = *payee;
     if (base->aux_template == NULL)
-        paid.aux = (struct script){0};
+        paid.aux = (struct script){};
     return paid;
 }
 

@@ -108,7 +108,7 @@ struct coin_facts sources_look(struct coin_sources *sources, struct now now)
         agreement_judge(&sources->agreement, sources->daemons->core, sources->daemons->backend,
                         sources->own);
     else if (sources->agreement.is_slow_on_u)
-        sources->agreement = (struct agreement){0};
+        sources->agreement = (struct agreement){};
     enum daemon_offer daemon = look_at_daemons(sources, now);
     struct coin_facts facts = {
         .daemon = daemon,

@@ -52,7 +52,7 @@ static void advance(struct watched_trouble *trouble, struct now now)
     trouble->since = now.mono;
     if (next == FOUND)
         trouble->began_at = trouble->finding.since.ms != 0 ? trouble->finding.since : now.wall;
-    trouble->ended_at = next == ENDED ? now.wall : (struct wall_time){0};
+    trouble->ended_at = next == ENDED ? now.wall : (struct wall_time){};
 }
 
 static bool has_trouble(const struct detector_workers *detector,

@@ -316,7 +316,7 @@ static void trim(struct outbox *outbox, struct outbox_queue *queue)
 static void end_pause_of_guests(struct outbox_queue *queue)
 {
     if (queue->failures > 0 && queue->answer.wait_ms == 0)
-        queue->next_at = (struct mono_time){0};
+        queue->next_at = (struct mono_time){};
     queue->failures = 0;
     queue->has_only_guests = false;
 }
@@ -340,7 +340,7 @@ void outbox_add(struct outbox *outbox, struct outbox_queue *queue, const char *t
     // out a pause of up to 30 minutes at a receiver that may work.
     if (queue->waiting == 2 && queue->answer.result == OUTBOX_DISPUTED &&
         queue->answer.wait_ms == 0)
-        queue->next_at = (struct mono_time){0};
+        queue->next_at = (struct mono_time){};
 }
 
 static void cancel_probe(struct outbox_queue *queue)

@@ -91,7 +91,7 @@ bool view_sessions_find(const struct view_sessions *list, const struct view *vie
         return false;
     row->upstream = upstreams_url_of(upstreams, session);
     row->split_obstacle = upstreams_split_obstacle(upstreams, session);
-    row->aux_payout = session->aux_payout != NULL ? *session->aux_payout : (struct script){0};
+    row->aux_payout = session->aux_payout != NULL ? *session->aux_payout : (struct script){};
     return true;
 }
 

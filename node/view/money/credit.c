@@ -23,7 +23,7 @@ struct view_credit view_credit(const struct view *view)
         .strikes = watch->count,
         .strike_lost_part = is_resting || strike->is_recent ? strike->lost_part : NAN,
         .is_resting = is_resting,
-        .rest_until = is_resting ? estimate_end(view, watch) : (struct wall_time){0},
+        .rest_until = is_resting ? estimate_end(view, watch) : (struct wall_time){},
         .can_rejoin =
             watch->count > 0 || strike->is_recent || watch->sets[CREDIT_GUESTS].strike.is_recent};
 }

@@ -124,7 +124,7 @@ void view_verdict(const struct view *view, bool is_private, struct view_verdict 
     struct stratum_totals totals = view_stratum_totals(view);
     bool has_work =
         view->mining->work.plan.jobs != WORK_JOBS_NONE || totals.sessions_authorized > 0;
-    *verdict = (struct view_verdict){0};
+    *verdict = (struct view_verdict){};
     view_each_alert(view, is_private, see_alert, &judging);
     if (verdict->is_alert) {
         if (view_own_miners(view).stopped == 0 || !view_address_change(view, &verdict->text))

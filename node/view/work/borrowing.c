@@ -195,7 +195,7 @@ static void explain(const struct view *view, enum coin coin, struct view_borrowi
         explain_lack(status->lack, chain_title(chain), view->mining->work.plan.coins[coin].is_mined,
                      &borrowing->text);
     advise(view, borrowing, coin);
-    struct error loan = {0}, own = borrowing->advice;
+    struct error loan = {}, own = borrowing->advice;
     if (barred_ms > 0)
         explain_bar(status, barred_ms, &borrowing->text);
     else if (!is_active || status->source == BORROW_EMPTY_BLOCKS)

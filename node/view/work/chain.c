@@ -216,7 +216,7 @@ static int compare_payees(const void *a, const void *b)
 void view_payees_read(const struct view *view, const struct hash256 *epoch, enum coin coin,
                       struct view_payees *payees)
 {
-    *payees = (struct view_payees){0};
+    *payees = (struct view_payees){};
     sharechain_window_weights(view->core->sharechain, epoch, coin, add_payee, payees);
     if (payees->count > 0)
         qsort(payees->items, payees->count, sizeof(payees->items[0]), compare_payees);

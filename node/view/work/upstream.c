@@ -34,7 +34,7 @@ struct error view_upstream_user(const struct view *view)
 
 struct error view_upstream_payee(const struct view *view)
 {
-    struct error payee = {0};
+    struct error payee = {};
     if (upstreams_is_configured(feeds_upstreams(view->mining->miners.feeds)))
         error_set(&payee, "The login at the fall-back pool is %s.", view_upstream_user(view).text);
     return payee;

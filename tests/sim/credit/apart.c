@@ -134,10 +134,10 @@ static void play(struct scenario_run run, const struct scene *scene, struct outc
     struct homes *homes = homes_new(&run, trio_coin_of(&run));
     const double hashrate = scene->is_litecoin ? 4e8 : 2e12;
     const unsigned first = scene->helper != HELPER_NONE;
-    struct liar liar = {0};
+    struct liar liar = {};
     homes_make_club(homes);
     if (scene->helper != HELPER_NONE)
-        homes_add_node(homes, 0, (struct habit){0});
+        homes_add_node(homes, 0, (struct habit){});
     for (unsigned i = 0; i < scene->members; i++) {
         double times = i == 0 && scene->ratio > 0 ? scene->ratio : 1;
         homes_add_node(homes, first + i, (struct habit){.hashrate = times * hashrate});
@@ -183,9 +183,9 @@ static void report_scene(struct report *report, const struct scene *scene,
 
 void scenario_apart(const struct scenario_run *run)
 {
-    struct totals totals = {0};
+    struct totals totals = {};
     for (size_t i = 0; i < sizeof scenes / sizeof scenes[0]; i++) {
-        struct outcome outcome = {0};
+        struct outcome outcome = {};
         struct scenario_run one = *run;
         if (scenario_is_listed(scenes[i].name, run->except))
             continue;

@@ -236,7 +236,7 @@ static bool is_comparable(const struct full_node *node)
 static bool is_unsettled(void *context)
 {
     const struct full_net *net = context;
-    struct link_view first = {0}, tip;
+    struct link_view first = {}, tip;
     bool has_good_daemon = false, awaits_verdict = false;
     for (size_t i = 0; i < net->count; i++) {
         const struct full_node *node = net->nodes[i];
@@ -255,7 +255,7 @@ static bool is_unsettled(void *context)
 // Shares can pass directly only between nodes with one chain. The others catch up afterwards.
 static void skip(struct full_net *net, int64_t ms)
 {
-    struct link_view common = {0}, tip;
+    struct link_view common = {}, tip;
     for (size_t i = 0; i < net->count; i++) {
         if (is_comparable(net->nodes[i]))
             common = sharechain_tip(net->nodes[i]->chain);

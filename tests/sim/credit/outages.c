@@ -87,7 +87,7 @@ static struct outage_chains suffer(struct homes *homes, const struct outage *out
 // The others' work from this time on, in minutes of their hashrate.
 static struct loss_sums others_minutes(const struct homes *homes, int64_t from_ms)
 {
-    struct loss_sums total = {0};
+    struct loss_sums total = {};
     double per_minute = 60 * small_hashrate(homes->run);
     for (const struct home_node *at = homes->nodes; at < homes->nodes + homes->count; at++) {
         if (at->home == 0)

@@ -107,7 +107,7 @@ void trio_connect(struct trio *trio)
 static bool lacks_agreement(void *context)
 {
     const struct full_net *net = context;
-    struct link_view former = {0}, tip;
+    struct link_view former = {}, tip;
     for (size_t i = 0; i < net->count; i++) {
         if (net->nodes[i]->chain == NULL)
             continue;

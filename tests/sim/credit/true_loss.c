@@ -39,7 +39,7 @@ void true_loss_judge(struct true_loss *loss, const struct full_node *node)
 
 struct loss_sums true_loss_sums(const struct true_loss *loss, int64_t from_ms, int64_t until_ms)
 {
-    struct loss_sums sums = {0};
+    struct loss_sums sums = {};
     for (size_t i = 0; i < loss->count; i++) {
         const struct judged_share *share = &loss->shares[i];
         if (share->verdict == SHARE_CREDIT_PENDING || share->found_ms < from_ms ||

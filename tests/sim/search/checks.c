@@ -176,7 +176,7 @@ struct pay {
 static struct pay pay_of(const struct search *search, int index)
 {
     const struct sharechain *chain = search->nodes[0].full->chain;
-    struct pay pay = {0};
+    struct pay pay = {};
     for (size_t i = 0; i < search->found_count; i++) {
         const struct found_share *share = &search->found[i];
         if (index != PLAN_ANY && (int)share->node != index)

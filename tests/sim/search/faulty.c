@@ -249,7 +249,7 @@ static void reconnect(struct search_node *node, bool has_new_address)
     struct swarm_node *old = full->swarm_node;
     swarm_node_stop(old, HOST_CRASHES);
     if (has_new_address) {
-        full->swarm_node = swarm_add(old->swarm, &(struct host_options){0});
+        full->swarm_node = swarm_add(old->swarm, &(struct host_options){});
         full->swarm_node->owner = full;
         full->swarm_node->chain = old->chain;
         full->swarm_node->host->partition = old->host->partition;

@@ -210,7 +210,7 @@ struct hash256 node_fixture_find_block(struct node_fixture *fixture)
     const struct header_node *prev = header_chain_best(sharechain_headers(node->sharechain));
     int64_t height = prev->height + 1;
     enum verdict verdict = VERDICT_INVALID;
-    struct made_share made = {0};
+    struct made_share made = {};
     while (verdict != VERDICT_VALID) { // every other hash meets the bits of this devchain
         made_share_clear(&made);
         made = make(fixture, MAKER_LINK, 1);

@@ -96,7 +96,7 @@ static struct store *disk_open(const struct test_folder *folder)
 {
     if (folder == NULL)
         return store_memory_new();
-    struct error error = {0};
+    struct error error = {};
     struct store *disk =
         store_lmdb_open(&(struct store_lmdb_options){.path = folder->path}, &error);
     if (disk == NULL) {

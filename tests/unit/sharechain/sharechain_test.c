@@ -121,7 +121,7 @@ static void find_share(struct toynet *toynet, struct peer *peer)
 // Peers work for `steps` rounds and receive each other's shares after random delays.
 static void toynet_run(struct toynet *toynet, size_t steps)
 {
-    size_t heard[PEERS] = {0};
+    size_t heard[PEERS] = {};
     for (size_t step = 0; step < steps; step++) {
         toynet->clock_s += (int64_t)env_random_below(&toynet->env, 3);
         struct peer *peer = &toynet->peers[env_random_below(&toynet->env, PEERS)];
@@ -172,7 +172,7 @@ static void assert_same_state(struct toynet *toynet, struct sharechain *a, struc
                          sharechain_share_verdict(b, &made->id, made->bytes, made->size));
         assert_int_equal(sharechain_link_verdict(a, &made->id, NULL),
                          sharechain_link_verdict(b, &made->id, NULL));
-        struct window_view window_a = {0}, window_b = {0};
+        struct window_view window_a = {}, window_b = {};
         assert_int_equal(sharechain_window(a, &made->id, &window_a),
                          sharechain_window(b, &made->id, &window_b));
         assert_memory_equal(&window_a, &window_b, sizeof(window_a));
@@ -221,7 +221,7 @@ UNIT_TEST(restart_reads_the_same_chain_from_the_store)
     toynet_run(&toynet, 400);
     struct peer *peer = &toynet.peers[1];
     struct sharechain *again = sharechain_new(&peer->env, &toynet.pool, peer->store, NULL);
-    struct error error = {0};
+    struct error error = {};
     assert_true(sharechain_load(again, &error));
     assert_same_state(&toynet, peer->chain, again);
     sharechain_free(again);
@@ -259,7 +259,7 @@ UNIT_TEST(restart_finds_a_body_that_was_used_long_before)
     assert_int_equal(before.height, 1100);
     assert_int_equal(before.grains_count, 0);
     struct sharechain *again = sharechain_new(&peer->env, &toynet.pool, peer->store, NULL);
-    struct error error = {0};
+    struct error error = {};
     assert_true(sharechain_load(again, &error));
     struct link_view after = sharechain_tip(again);
     assert_int_equal(after.height, before.height);
@@ -270,7 +270,7 @@ UNIT_TEST(restart_finds_a_body_that_was_used_long_before)
 static size_t complaints_of_load(struct toynet *toynet, struct peer *peer)
 {
     struct test_log lines;
-    struct error error = {0};
+    struct error error = {};
     struct env env = peer->env;
     env.log = test_log_new(&lines, LOG_INFO);
     struct sharechain *again = sharechain_new(&env, &toynet->pool, peer->store, NULL);
@@ -310,7 +310,7 @@ UNIT_TEST(store_of_another_pool_is_refused)
 {
     struct toynet toynet;
     toynet_open(&toynet, 5);
-    struct error error = {0};
+    struct error error = {};
     assert_true(sharechain_load(toynet.peers[0].chain, &error));
     struct pool other = toynet.pool;
     other.link_spacing = 11;

@@ -13,7 +13,7 @@ static void push_at(struct events *events, int64_t at_us, uint32_t host)
 
 UNIT_TEST(events_of_one_time_come_in_the_order_they_were_pushed)
 {
-    struct events events = {0};
+    struct events events = {};
     for (uint32_t i = 0; i < 100; i++)
         push_at(&events, 1000, i);
     for (uint32_t i = 0; i < 100; i++)
@@ -32,7 +32,7 @@ static int64_t some_delay(struct random *random)
 
 UNIT_TEST(nothing_comes_before_its_time_or_after)
 {
-    struct events events = {0};
+    struct events events = {};
     struct random random;
     int64_t now_us = 0;
     uint64_t last = 0;

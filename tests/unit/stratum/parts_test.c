@@ -78,7 +78,7 @@ static struct login_fields read_fields(const char *user, const char *password)
     struct login_fields fields;
     struct line_value values[] = {text_value(user), text_value(password)};
     login_fields_parse(&values[0], &values[1], (struct login_chains){.aux = NULL},
-                       (struct login_cuts){0}, &fields);
+                       (struct login_cuts){}, &fields);
     assert_int_equal(fields.fault, LOGIN_FIELDS_OK);
     return fields;
 }
@@ -247,7 +247,7 @@ UNIT_TEST(hashrate_averages_show_a_steady_miner_from_the_first_minute)
     now.ms += 60000;
     assert_true(rate_get(&rate, RATE_1M, now) < 0.4e12);
     assert_true(rate_get(&rate, RATE_1H, now) > 0.9e12);
-    assert_true(rate_get(&rate, RATE_1M, (struct mono_time){0}) >= 0); // a clock that went back
+    assert_true(rate_get(&rate, RATE_1M, (struct mono_time){}) >= 0); // a clock that went back
 }
 
 UNIT_TEST(user_names_are_cut_into_address_worker_and_difficulty)
@@ -379,7 +379,7 @@ UNIT_TEST(name_that_is_no_text_is_refused)
 {
     struct login_fields fields;
     struct line_value number = {.kind = LINE_NUMBER, .text = "1", .size = 1};
-    login_fields_parse(&number, &number, (struct login_chains){.aux = NULL}, (struct login_cuts){0},
+    login_fields_parse(&number, &number, (struct login_chains){.aux = NULL}, (struct login_cuts){},
                        &fields);
     assert_int_equal(fields.name.size, 0);
     assert_int_equal(read_fields(" \u200b ", "").name.size, 0);

@@ -68,7 +68,7 @@ UNIT_TEST(new_block_orders_all_miners_without_comparing_them)
     double hashrates[MINERS]; // in the order of the jobs
     struct rig *rig = site_new("regtest", sessions);
     uint32_t first_job = rig->stratum->next_job;
-    *work_done() = (struct work_done){0};
+    *work_done() = (struct work_done){};
     rig_work(rig, 0x22, true);
     assert_int_equal(work_done()->sorted, 0);
     for (size_t i = 0; i < MINERS; i++) {
@@ -198,7 +198,7 @@ UNIT_TEST(limit_of_shares_grows_with_the_limit_of_miners)
     stratum_set_limits(rig->stratum, &limits);
     balance_begin(rig->stratum);
     assert_int_equal(wanted_rates(rig, sessions), 10 * MINERS);
-    *work_done() = (struct work_done){0};
+    *work_done() = (struct work_done){};
     balance_begin(rig->stratum);
     assert_int_equal(work_done()->estimates, MINERS); // below the limit, one walk is enough
     rig->stratum->config.shares_per_second_max = 100;
@@ -364,7 +364,7 @@ UNIT_TEST(member_on_another_feed_costs_its_group_no_walk_for_each_job)
     rig_feed_open(&pool, rig, 12);
     stratum_feed_assign(rig->stratum, rig->authorized_channel, pool.feed, rig->now);
     uint64_t jobs = rig_totals(rig).jobs_sent;
-    *work_done() = (struct work_done){0};
+    *work_done() = (struct work_done){};
     rig_work(rig, 0x22, true);
     assert_int_equal(rig_totals(rig).jobs_sent - jobs, STRATUM_MINERS_PER_TURN - 1);
     assert_true(work_done()->estimates < 4 * STRATUM_MINERS_PER_TURN);
@@ -384,7 +384,7 @@ UNIT_TEST(block_of_another_pool_visits_only_its_miners_and_comes_first)
     uint64_t jobs = rig_totals(rig).jobs_sent;
     rig->is_work_left = true;
     rig_work(rig, 0x11, false);
-    *work_done() = (struct work_done){0};
+    *work_done() = (struct work_done){};
     rig_feed_work(&pool, 0x33, true);
     assert_true(work_done()->estimates < 4 * STRATUM_JOBS_PER_TURN);
     assert_int_equal(rig_count(rig_take(rig, sessions[0]), "mining.notify"), 1);

@@ -87,7 +87,7 @@ UNIT_TEST(walk_goes_on_after_miners_that_it_has_passed_leave, set_up, tear_down)
 {
     struct site *site = *state;
     struct rig *rig = site->rig;
-    struct stratum_walk walk = {0};
+    struct stratum_walk walk = {};
     size_t count = 0;
     assert_false(stratum_next_lines(rig->stratum, &walk, rig->now, count_line, &count));
     assert_int_equal(count, STRATUM_LINES_AT_ONCE);

@@ -17,7 +17,7 @@
 static void write_coinbase(const struct chain *chain, struct buffer *out)
 {
     static const struct hash256 no_txid;
-    uint8_t script[SCRIPT_SIZE] = {0};
+    uint8_t script[SCRIPT_SIZE] = {};
     coinbase_height_push(chain_tip(chain)->height + 1, script);
     write_u32(out, 2);
     write_varint(out, 1);

@@ -110,7 +110,7 @@ static bool has_v1_habits(const struct rig *rig)
 static void on_connected(void *context, struct net_connection *)
 {
     struct rig *rig = context;
-    rig->first_extranonce = (struct extranonce){0};
+    rig->first_extranonce = (struct extranonce){};
     miner_client_begin(rig->client, &rig->settings.pools.list[0], net_loop_now(rig->loop).wall,
                        rig_now_us(rig));
     if (has_v1_habits(rig))
@@ -378,7 +378,7 @@ static void follow_model(struct rig *rig, const struct rig_options *options)
     rig->repeats.rolled_s = rig->model.habits.rolled_s;
     rig->repeats.extranonces_per_s = rig->model.extranonces_per_s;
     if (!world_is_scaled(rig->world))
-        rig->model.habits = (struct device_habits){0};
+        rig->model.habits = (struct device_habits){};
     rig->silence_s = rig->model.habits.warm_up_s;
 }
 

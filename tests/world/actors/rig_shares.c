@@ -48,7 +48,7 @@ static struct u256 link_target(const struct rig *rig)
     if (pool->chain->fast_time != 0)
         return expanded(bits);
     int64_t blocks = integer_at(status, "job.height") - 1 - integer_at(tip, "tip_height");
-    return expanded(retarget_ease(pool, bits, (struct level){blocks}, (struct level){0}));
+    return expanded(retarget_ease(pool, bits, (struct level){blocks}, (struct level){}));
 }
 
 // Searches a few nonces at a time, because an easy target is met by many of a task.
@@ -132,8 +132,8 @@ struct rig_share rig_find_bits(struct rig *rig, uint32_t met_bits, uint32_t miss
 struct rig_share rig_find_extranonce(struct rig *rig, uint64_t extranonce)
 {
     struct device_channel channel = *rig_working_channel(rig);
-    struct scan_hits hits = {0};
-    struct rig_share share = {0};
+    struct scan_hits hits = {};
+    struct rig_share share = {};
     channel.counter = extranonce;
     channel.unit_next = channel.unit_end; // the next task begins a header
     while (hits.count == 0) {
@@ -223,7 +223,7 @@ const char *rig_send(struct rig *rig, const struct rig_share *share)
 {
     struct client_task task = share->task;
     task.epoch = rig_working_channel(rig)->epoch; // the client would discard a stale share
-    rig->stats = (struct stats){0};
+    rig->stats = (struct stats){};
     bool is_sent = report_hit(rig, &task, share->hit);
     rig_flush(rig);
     world_advance(rig->world, SHARE_MS);

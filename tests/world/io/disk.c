@@ -189,7 +189,7 @@ static bool is_late(struct disk *disk, enum store_table table, struct bytes_view
         disk->since_late = is_due ? 0 : disk->since_late;
         return is_due;
     }
-    uint8_t name[STORE_KEY_SIZE_MAX] = {0}; // behind a zero, to be neither empty nor the schema's
+    uint8_t name[STORE_KEY_SIZE_MAX] = {}; // behind a zero, to be neither empty nor the schema's
     size_t size = key.size < sizeof(name) ? key.size + 1 : sizeof(name);
     if (key.size > 0)
         memcpy(name + 1, key.data, size - 1);

@@ -97,7 +97,7 @@ static void update_sources(struct judge *judge)
         if (supports[i] != supports_of(judge, i))
             judge->changed_ms = stage_now(judge->stage);
         if (!judge->sources.sites[i].runs.is_on)
-            judge->statuses[i] = (struct json_value){0};
+            judge->statuses[i] = (struct json_value){};
     }
 }
 

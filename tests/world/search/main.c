@@ -142,7 +142,7 @@ static uint64_t run(const struct wishes *wishes, struct effect_counts *effects)
 
 int main(int argc, char **argv)
 {
-    struct wishes wishes = {0};
+    struct wishes wishes = {};
     struct error error;
     enum options_result result = options_parse(&option_set, argc, argv, &wishes, &error);
     if (result != OPTIONS_OK)
@@ -163,7 +163,7 @@ int main(int argc, char **argv)
     setenv("CMOCKA_TEST_ABORT", "1", 1); // outside a test, only this makes cmocka print a failure
     if (sodium_init() < 0)
         return EXIT_FAILURE;
-    struct effect_counts effects = {.begun = {0}};
+    struct effect_counts effects = {.begun = {}};
     uint64_t failed = run(&wishes, &effects), passed = wishes.last_seed - wishes.seed + 1 - failed;
     if (wishes.last_seed > wishes.seed)
         failed += effects_print(&effects, wishes.needs_effects);

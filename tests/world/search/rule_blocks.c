@@ -96,7 +96,7 @@ static struct json_value find_lost_row(const struct site *site, const struct fin
                        : json_text_equals(json_get(row, "id"), id))
             return row;
     }
-    return (struct json_value){0};
+    return (struct json_value){};
 }
 
 // The coinbase pays only devices of the pool, and that of a solo device pays only the finder.

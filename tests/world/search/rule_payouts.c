@@ -254,7 +254,7 @@ static void check_outputs(const struct payout_check *check, const struct judged_
 {
     if (check->coin == COIN_AUX && anchor != NULL && !anchor->is_aux_known)
         return;
-    int64_t weights[MINERS_MAX] = {0};
+    int64_t weights[MINERS_MAX] = {};
     int64_t sum = add_window(check, anchor, weights);
     if (sum == 0)
         sum = weights[check->find->device->number] = 1;

@@ -64,7 +64,7 @@ static enum finding find_coin_upgrade(struct problem_search *search)
 {
     if (work_disagrees(&search->mining->work)) // that problem takes the place of this one
         return FINDING_UNKNOWN;
-    struct view_problem problem = {0};
+    struct view_problem problem = {};
     if (error_is_set(&search->daemons.activation)) {
         problem.text = "A full node expects another upgrade of the coin than this release.";
         problem.advice = search->daemons.activation.text;

@@ -44,7 +44,7 @@ static enum finding find_daemon_still(struct problem_search *search)
         &search->advice,
         "Compare that height with a block explorer. If the full node is behind, a block that "
         "your miners find would be lost: check its peers, and restart it.");
-    return problem_add(search, (struct view_problem){0});
+    return problem_add(search, (struct view_problem){});
 }
 
 static enum finding find_daemon_behind(struct problem_search *search)
@@ -92,7 +92,7 @@ static enum finding find_daemon_fork(struct problem_search *search)
         "Compare these heights with a block explorer. If the pool is right, the full node is "
         "too old or damaged, and a block that your miners find would be lost. "
         "Meanwhile, its templates give only solo jobs.");
-    return problem_add(search, (struct view_problem){0});
+    return problem_add(search, (struct view_problem){});
 }
 
 PROBLEM_ROW(daemon_fork, "Your full node is on a fork",

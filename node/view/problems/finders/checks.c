@@ -60,7 +60,7 @@ static enum finding find_refusing_daemon(struct problem_search *search)
         "Reason: %s. Mining continues with another full node. Update this one, or remove it "
         "from the configuration.",
         view_quote(check->reason).text);
-    return problem_add(search, (struct view_problem){0});
+    return problem_add(search, (struct view_problem){});
 }
 
 PROBLEM_ROW(daemon_refuses, "A test block was refused", "The self-check passes again", SUBJECT_OWN,
@@ -92,7 +92,7 @@ static enum finding find_refused_share(struct problem_search *search)
                  "likely cause, and a block that it finds would be lost. Check its firmware and "
                  "any proxy before it. Mining continues.",
                  view_quote(check->reason).text);
-    return problem_add(search, (struct view_problem){0});
+    return problem_add(search, (struct view_problem){});
 }
 
 PROBLEM_ROW(share_refused, "A miner makes invalid blocks", "The self-check passes again",

@@ -79,7 +79,7 @@ static enum finding find_guests_without_aux(struct problem_search *search)
         &search->advice,
         "Your own miners lose nothing. Start %s, or end this warning (set aux-required = 0).",
         problem_daemon_product(search, COIN_AUX));
-    return problem_add(search, (struct view_problem){0});
+    return problem_add(search, (struct view_problem){});
 }
 
 // Daemons that are slow at the start count, too, once miners get work without their template. One
@@ -123,7 +123,7 @@ static enum finding add_stall(struct problem_search *search)
                "Check its log. If it restarts again and again, it probably lacks memory: lower its "
                "dbcache. If it hangs, restart it. Otherwise check its version, free disk space and "
                "network connection.");
-    return problem_add(search, (struct view_problem){0});
+    return problem_add(search, (struct view_problem){});
 }
 
 // All troubles of a first sync are this one problem, so that a crash loop raises one alarm. The
@@ -158,7 +158,7 @@ static enum finding find_headers(struct problem_search *search)
     write_format(&search->advice,
                  "%lld of %lld headers, %s. The node has work for miners when it has all of them.",
                  (long long)daemons->headers_fetched, (long long)daemons->headers_wanted, progress);
-    return problem_add(search, (struct view_problem){0});
+    return problem_add(search, (struct view_problem){});
 }
 
 PROBLEM_ROW(headers, "Fetching block headers", "The node has all block headers", SUBJECT_SOURCE,

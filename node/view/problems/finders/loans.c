@@ -73,7 +73,7 @@ static enum finding find_lost_lender(struct problem_search *search)
     write_format(&search->text, "This node gets no templates from a trusted lender. %s",
                  borrowing.text.text);
     write_text(&search->advice, borrowing.advice.text);
-    return problem_add(search, (struct view_problem){0});
+    return problem_add(search, (struct view_problem){});
 }
 
 PROBLEM_ROW(lender_lost, "Your lender sends no work",
@@ -100,7 +100,7 @@ static enum finding find_lending_off(struct problem_search *search)
                               "templates, but lending is off.");
     write_text(&search->advice, "Unless another node lends, that member cannot mine in this pool. "
                                 "Turn on lending (set lend-templates = 1).");
-    return problem_add(search, (struct view_problem){0});
+    return problem_add(search, (struct view_problem){});
 }
 
 PROBLEM_ROW(lending_off, "A member needs your templates", "No member waits for this node to lend",

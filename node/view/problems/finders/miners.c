@@ -59,7 +59,7 @@ static enum finding find_full_book(struct problem_search *search)
     write_text(&search->text, "More workers mine here than the node can list.");
     write_text(&search->advice, "All are paid, but some are missing in the lists and "
                                 "notifications. Connect a part of them to a second node.");
-    return problem_add(search, (struct view_problem){0});
+    return problem_add(search, (struct view_problem){});
 }
 
 PROBLEM_ROW(workers, "Too many workers to list", "The node can list all workers again", SUBJECT_OWN,

@@ -119,7 +119,7 @@ static enum finding find_clocks_differ(struct problem_search *search)
                  clock->apart_s < 0 ? "behind" : "ahead of");
     write_text(&search->advice, "One of them is wrong, which can cost both of you credit. On both "
                                 "machines, run \"sudo timedatectl set-ntp true\".");
-    return problem_add(search, (struct view_problem){0});
+    return problem_add(search, (struct view_problem){});
 }
 
 PROBLEM_ROW(clocks_differ, "The members' clocks differ", "The members' clocks agree again",
@@ -166,7 +166,7 @@ static enum finding find_v2_files(struct problem_search *search)
     write_text(&search->text, "The files for Stratum V2 in the data directory are unusable.");
     write_text(&search->advice, "The node keeps its earlier keys only until it stops. Reload the "
                                 "configuration (\"shoal reload\") to see the cause.");
-    return problem_add(search, (struct view_problem){0});
+    return problem_add(search, (struct view_problem){});
 }
 
 PROBLEM_ROW(certificate_files, "The V2 keys are unusable",
@@ -185,7 +185,7 @@ static enum finding find_authority_key(struct problem_search *search)
         "The node uses a certificate instead. If the key that has signed it is safe offline, "
         "remove it from the data directory (delete authority.key). Reload the configuration "
         "(\"shoal reload\") afterwards.");
-    return problem_add(search, (struct view_problem){0});
+    return problem_add(search, (struct view_problem){});
 }
 
 PROBLEM_ROW(authority_key, "The authority key is still here",

@@ -88,7 +88,7 @@ static enum finding find_long_doubt(struct problem_search *search)
                "For hours, this node has had no peer on the internet and no new "
                "block. It makes no jobs for the pool, and a solo block may be lost.");
     write_text(&search->advice, "Check the internet connection of this machine and its full node.");
-    return problem_add(search, (struct view_problem){0});
+    return problem_add(search, (struct view_problem){});
 }
 
 PROBLEM_ROW(cut_off, "No peer on the internet for hours", "The wait for other nodes is over",

@@ -34,7 +34,7 @@ static enum finding find_lost_proxy(struct problem_search *search)
                "The node keeps the last saved one, so its IP address stays hidden. "
                "Check whether other settings are lost, too. Then save the proxy again, or turn it "
                "off (set proxy to an empty value).");
-    return problem_add(search, (struct view_problem){0});
+    return problem_add(search, (struct view_problem){});
 }
 
 static enum finding find_unused_proxy(struct problem_search *search)
@@ -47,7 +47,7 @@ static enum finding find_unused_proxy(struct problem_search *search)
     write_format(&search->advice,
                  "The node still connects directly, so others see its IP address. %s",
                  is_upgrading ? "That ends with the upgrade." : "Restart the node.");
-    return problem_add(search, (struct view_problem){0});
+    return problem_add(search, (struct view_problem){});
 }
 
 PROBLEM_ROW(proxy_setting, "Proxy and settings differ", "The node follows its proxy setting again",

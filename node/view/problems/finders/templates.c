@@ -66,7 +66,7 @@ static enum finding find_blocks_only(struct problem_search *search)
             &search->advice,
             "Remove blocksonly from the configuration of the full node at %s, and restart it.",
             daemon->url);
-        return problem_add(search, (struct view_problem){0});
+        return problem_add(search, (struct view_problem){});
     }
     return problem_absent_unless(may_be);
 }

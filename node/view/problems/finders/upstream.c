@@ -154,7 +154,7 @@ static enum finding find_failing_split(struct problem_search *search)
                "This pool gets all their work until a fall-back pool can serve them. See the "
                "Workers page (\"shoal miners\") for the reason, and check the pool's URL and user "
                "name (upstream-url, upstream-user).");
-    return problem_add(search, (struct view_problem){0});
+    return problem_add(search, (struct view_problem){});
 }
 
 PROBLEM_ROW(split, "The split leaves out miners", "The trouble with the split is over",

@@ -74,7 +74,7 @@ static enum finding find_late_daemon(struct problem_search *search)
     write_format(&search->advice,
                  "Check its peers, disk and internet connection, or add a second full node. %s",
                  loan_advice(search, coin));
-    return problem_add(search, (struct view_problem){0});
+    return problem_add(search, (struct view_problem){});
 }
 
 PROBLEM_ROW(daemon_late, "Your full node gets blocks late",

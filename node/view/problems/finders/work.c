@@ -15,7 +15,7 @@ static enum finding find_solo(struct problem_search *search)
     write_text(&search->text, VIEW_SOLO_TEXT);
     write_format(&search->advice, "Miners return to the pool by themselves when %s.",
                  view_choice_solo_end(search->view));
-    return problem_add(search, (struct view_problem){0});
+    return problem_add(search, (struct view_problem){});
 }
 
 PROBLEM_ROW(solo, "Mining solo", "Solo mining has ended", SUBJECT_EFFECT, .find = find_solo,

@@ -257,7 +257,7 @@ UNIT_TEST(valid_block_is_relayed_once_and_a_wrong_one_is_a_fault)
 {
     struct bench *bench = bench_new(0);
     uint8_t bytes[TOY_SIZE];
-    uint8_t block[200] = {0};
+    uint8_t block[200] = {};
     open_peers(bench, 1, 5);
     struct hash256 id = toy_make(bytes, TOY_VALID, false, 1);
     memcpy(block, bytes + 1, 80);
@@ -289,7 +289,7 @@ UNIT_TEST(own_block_goes_to_all_behind_its_share)
 {
     struct bench *bench = bench_new(0);
     uint8_t bytes[TOY_SIZE];
-    uint8_t block[100] = {0};
+    uint8_t block[100] = {};
     open_peers(bench, 1, 6);
     bench->sent_count = 0;
     gossip_set_quiet(bench->gossip, true);

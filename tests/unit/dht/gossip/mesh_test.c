@@ -313,7 +313,7 @@ static int compare_ms(const void *a, const void *b)
 // Covers the shares from `first` on; copies, wants and faults cover all.
 static struct figures measure(const struct mesh *mesh, size_t first)
 {
-    struct figures figures = {0};
+    struct figures figures = {};
     int64_t *delays = calloc((size_t)mesh->nodes_count * mesh->shares_count, sizeof *delays);
     assert_non_null(delays);
     size_t wanted = 0;

@@ -336,7 +336,7 @@ UNIT_TEST(items_are_walked_and_counted)
     try_items(&message, 300, PEER_GET_IDS_MAX);
     message = (struct peer_message){.type = PEER_PEERS};
     try_items(&message, 256, PEER_RECORDS_MAX);
-    uint8_t ids[3 * 32] = {0};
+    uint8_t ids[3 * 32] = {};
     message = (struct peer_message){.type = PEER_BODIES, .ids = {ids, sizeof ids}};
     try_items(&message, 1000, 3);
     message.ids.size = sizeof ids - 32; // 4 bodies would be one too many; 3 are now

@@ -39,7 +39,7 @@ UNIT_TEST(peers_are_forgotten_in_all_entries)
     struct env env = seeded_env(&seeded);
     struct gossip_seen *seen = gossip_seen_new(&env, 100);
     struct hash256 ids[50];
-    struct peer_set gone = {0};
+    struct peer_set gone = {};
     peer_set_add(&gone, 3);
     peer_set_add(&gone, 127);
     for (size_t i = 0; i < 50; i++) {

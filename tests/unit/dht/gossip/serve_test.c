@@ -111,11 +111,11 @@ static size_t count_items(const struct peer_message *message)
 UNIT_TEST(objects_that_are_here_are_answered_in_order)
 {
     struct library library = make_library();
-    struct serve serve = {0};
+    struct serve serve = {};
     struct buffer out;
     struct bytes_view item;
     size_t offset = 0;
-    uint8_t ids[4 * 32] = {0};
+    uint8_t ids[4 * 32] = {};
     for (size_t i = 0; i < 4; i++) {
         ids[32 * i] = (uint8_t)(10 + i);
         ids[32 * i + 1] = i != 1; // the second one is unknown
@@ -145,7 +145,7 @@ UNIT_TEST(objects_that_are_here_are_answered_in_order)
 UNIT_TEST(answer_ends_where_the_next_object_does_not_fit)
 {
     struct library library = make_library();
-    struct serve serve = {0};
+    struct serve serve = {};
     struct buffer out;
     uint8_t ids[100 * 32];
     memset(ids, 1, sizeof ids);
@@ -163,9 +163,9 @@ UNIT_TEST(answer_ends_where_the_next_object_does_not_fit)
 UNIT_TEST(nothing_here_is_an_empty_answer)
 {
     struct library library = make_library();
-    struct serve serve = {0};
+    struct serve serve = {};
     struct buffer out;
-    uint8_t ids[PEER_GET_IDS_MAX * 32] = {0};
+    uint8_t ids[PEER_GET_IDS_MAX * 32] = {};
     struct peer_message request = {.type = PEER_GET_SHARES, .ids = {ids, sizeof ids}};
     struct peer_message answer = ask(&library, &request, &serve, &out);
     assert_int_equal(answer.items.size, 0);
@@ -176,9 +176,9 @@ UNIT_TEST(nothing_here_is_an_empty_answer)
 UNIT_TEST(links_and_headers_follow_the_locator)
 {
     struct library library = make_library();
-    struct serve serve = {0};
+    struct serve serve = {};
     struct buffer out;
-    uint8_t locator[3 * 32] = {0};
+    uint8_t locator[3 * 32] = {};
     locator[64] = 42;
     struct peer_message request = {
         .type = PEER_GET_LINKS, .request = 3, .max = 5, .ids = {locator, sizeof locator}};
@@ -208,7 +208,7 @@ UNIT_TEST(other_messages_are_not_answered)
 {
     struct library library = make_library();
     library.table.context = &library;
-    struct serve serve = {0};
+    struct serve serve = {};
     enum peer_message_type type;
     struct buffer out = buffer_init(1024);
     for (unsigned i = PEER_HELLO; i < PEER_TYPES_END; i++) {
@@ -223,7 +223,7 @@ UNIT_TEST(other_messages_are_not_answered)
 UNIT_TEST(late_reads_are_not_charged_and_earlier_ones_not_repeated)
 {
     struct library library = make_library();
-    struct serve serve = {0};
+    struct serve serve = {};
     struct bytes_view item;
     enum peer_message_type type;
     uint8_t ids[100][32];
@@ -249,7 +249,7 @@ UNIT_TEST(late_reads_are_not_charged_and_earlier_ones_not_repeated)
 UNIT_TEST(request_that_is_given_up_while_it_waits_is_charged)
 {
     struct library library = make_library();
-    struct serve serve = {0};
+    struct serve serve = {};
     enum peer_message_type type;
     uint8_t id[32] = {10, 1, 100};
     struct peer_message request = {.type = PEER_GET_SHARES, .ids = {id, sizeof id}};
@@ -298,7 +298,7 @@ UNIT_TEST(late_answer_continues_unless_the_best_chain_has_changed)
         const struct network_chain table = {.context = &branches,
                                             .headers_after = headers_in_parts};
         struct peer_message message = {.type = PEER_GET_HEADERS, .max = 8};
-        struct serve serve = {0};
+        struct serve serve = {};
         enum peer_message_type type;
         struct buffer out = buffer_init(PEER_ANSWER_BYTES_MAX);
         for (size_t i = 0; serve_answer(&table, &message, &serve, &type, &out) != FOUND_YES; i++) {
@@ -315,8 +315,8 @@ UNIT_TEST(late_answer_continues_unless_the_best_chain_has_changed)
 UNIT_TEST(bucket_runs_dry_and_fills_with_time)
 {
     struct library library = make_library();
-    struct serve serve = {0};
-    struct mono_time when = {0};
+    struct serve serve = {};
+    struct mono_time when = {};
     uint8_t ids[100 * 32];
     memset(ids, 1, sizeof ids);
     for (size_t i = 0; i < 100; i++)

@@ -200,7 +200,7 @@ UNIT_TEST(peer_that_disconnects_frees_its_turn, set_up, tear_down)
     find(line, COIN_OWN, SIZE);
     run(line, 500);
     shared_bytes_release(line->peers[1].held);
-    line->peers[1] = (struct receiver){0};
+    line->peers[1] = (struct receiver){};
     gossip_peer_closed(line->bench->gossip, 1, toy_now(line->bench->ms));
     run(line, COPY_MS);
     assert_true(line->peers[2].has_block);

@@ -8,7 +8,7 @@
 
 static struct identity make_identity(uint8_t byte)
 {
-    struct identity identity = {0};
+    struct identity identity = {};
     memset(identity.dht_secret, byte, 32);
     crypto_scalarmult_base(identity.dht_key.bytes, identity.dht_secret);
     return identity;
@@ -50,7 +50,7 @@ UNIT_TEST(key_of_low_order_makes_no_pair)
 {
     struct identity own = make_identity(1);
     struct membership membership = make_membership(false);
-    struct dht_key zeros = {{0}};
+    struct dht_key zeros = {};
     struct pair_key key;
     assert_false(pair_key_derive(&own, &membership, &zeros, &key));
 }
@@ -183,7 +183,7 @@ UNIT_TEST(heads_that_are_none_are_refused)
 
 UNIT_TEST(retry_is_17_bytes_and_no_more)
 {
-    uint8_t bytes[32] = {0};
+    uint8_t bytes[32] = {};
     struct transaction transaction = {{1, 2, 3, 4, 5, 6, 7, 8}};
     struct datagram_head head;
     struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
@@ -200,7 +200,7 @@ UNIT_TEST(retry_is_17_bytes_and_no_more)
 UNIT_TEST(message_that_makes_a_datagram_too_large_is_not_sealed)
 {
     struct rig rig;
-    uint8_t message[DATAGRAM_SIZE_MAX] = {0};
+    uint8_t message[DATAGRAM_SIZE_MAX] = {};
     seal(&rig, DATAGRAM_ANSWER, 0);
     struct datagram_sealing sealing = {&rig.key, &rig.env, 0};
     size_t most = DATAGRAM_SIZE_MAX - DATAGRAM_ANSWER_OVERHEAD;

@@ -226,7 +226,7 @@ UNIT_TEST(waiting_knocks_are_limited_and_go_to_public_addresses)
         assert_int_equal(dht_knock(dht, &to, door.toynet->now),
                          i % 2 == 0 && i / 2 < DHT_KNOCKS_MAX);
     }
-    assert_true(dht_add_seed(dht, &lan, &(struct dht_key){{0}})); // a seed is exempt from both
+    assert_true(dht_add_seed(dht, &lan, &(struct dht_key){})); // a seed is exempt from both
     dht_query_seeds(dht, door.toynet->now);
     assert_int_equal(door.toynet->stray_count, DHT_KNOCKS_MAX + 1);
     door.node->deadline_ms = dht_next_deadline(dht).ms;
@@ -240,7 +240,7 @@ UNIT_TEST(one_knock_joins_a_separate_group)
     struct dht_toynet *toynet = toynet_new(2);
     toynet_fill(toynet, 8);
     struct toynet_node *a = toynet_add_idle(toynet), *b = toynet_add_idle(toynet);
-    dht_add_seed(b->dht, &a->endpoint, &(struct dht_key){{0}});
+    dht_add_seed(b->dht, &a->endpoint, &(struct dht_key){});
     dht_start(b->dht, toynet->now);
     b->deadline_ms = dht_next_deadline(b->dht).ms;
     toynet_run(toynet, 5000);

@@ -223,7 +223,7 @@ UNIT_TEST(restart_joins_by_saved_nodes_without_a_seed)
 UNIT_TEST(unreachable_node_asks_but_is_never_inserted)
 {
     struct dht_toynet *toynet = toynet_new(8);
-    static const struct endpoint nowhere = {{IP_NONE, {0}}, 0};
+    static const struct endpoint nowhere = {{IP_NONE, {}}, 0};
     toynet_fill(toynet, 20);
     struct toynet_node *node = toynet_add(toynet);
     node->is_deaf = true;

@@ -26,7 +26,7 @@ UNIT_TEST(request_is_the_array_of_the_layout)
 
 UNIT_TEST(request_survives_with_padding_and_later_elements)
 {
-    uint8_t bytes[MESSAGE_SIZE_MAX] = {0};
+    uint8_t bytes[MESSAGE_SIZE_MAX] = {};
     uint8_t value[RECORD_SIZE_MAX];
     memset(value, 7, sizeof value);
     struct dht_request request = {.method = DHT_PUT, .flags = 5, .value = {value, sizeof value}};

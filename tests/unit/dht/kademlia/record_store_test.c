@@ -141,8 +141,8 @@ UNIT_TEST(choice_among_many_gives_each_the_same_chance)
     struct seeded seeded = {1};
     struct env env = {.random = seeded_random, .context = &seeded};
     struct record_store *store = make_store(64);
-    uint8_t records[10][RECORD_SIZE_MAX] = {{0}};
-    unsigned chosen[10] = {0};
+    uint8_t records[10][RECORD_SIZE_MAX] = {};
+    unsigned chosen[10] = {};
     struct bytes_view out[3];
     struct hash256 key = {{1}};
     for (uint8_t i = 0; i < 10; i++) {

@@ -21,7 +21,7 @@ static void assert_arrays_are_right(const struct routing_list *list)
 
 UNIT_TEST(arrays_follow_their_nodes)
 {
-    struct routing_list list = {0};
+    struct routing_list list = {};
     const size_t removed[] = {0, 5, 17, 3};
     for (uint8_t i = 0; i < 20; i++) {
         const struct routing_node node = node_of(i);
@@ -43,7 +43,7 @@ UNIT_TEST(arrays_follow_their_nodes)
 
 UNIT_TEST(suspect_that_answers_is_none)
 {
-    struct routing_list list = {0};
+    struct routing_list list = {};
     const struct routing_node node = node_of(1);
     routing_list_add(&list, &node);
     routing_list_suspect(&list, 0, (struct mono_time){5});
@@ -55,7 +55,7 @@ UNIT_TEST(suspect_that_answers_is_none)
 
 UNIT_TEST(id_that_begins_like_another_is_another)
 {
-    struct routing_list list = {0};
+    struct routing_list list = {};
     struct routing_node node = node_of(1);
     routing_list_add(&list, &node);
     node.contact.id.hash.bytes[31] = 1;

@@ -16,7 +16,7 @@ static struct rig make_rig(void)
     static const uint8_t ipv4[4] = {192, 0, 2, 1};
     struct rig rig = {.seeded = {1}, .address = ip_v4(ipv4)};
     rig.env = seeded_env(&rig.seeded);
-    token_keys_init(&rig.keys, &rig.env, (struct mono_time){0});
+    token_keys_init(&rig.keys, &rig.env, (struct mono_time){});
     return rig;
 }
 

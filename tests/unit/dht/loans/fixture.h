@@ -32,7 +32,7 @@ static inline struct loans loans_open(size_t lenders, size_t outbound_max)
         struct toy_party *lender = toy_party_add(loans.toynet);
         lender->node->config.public_ipv4 = lender->node->endpoint;
         net_start(lender->node);
-        toy_lend(lender, COIN_OWN, (struct toy_template){0});
+        toy_lend(lender, COIN_OWN, (struct toy_template){});
         net_run(loans.toynet, 500);
     }
     loans.borrower = toy_party_add(loans.toynet);

@@ -61,7 +61,7 @@ UNIT_TEST(lost_lender_is_dialled_for_a_block)
 UNIT_TEST(former_lender_stays_connected_for_its_jobs)
 {
     struct loans loans = loans_open(6, 2);
-    int64_t used_ms[6] = {0};
+    int64_t used_ms[6] = {};
     loans_borrow(&loans, TRIP_MS);
     for (unsigned i = 0; i < 4 * PEERS_ROTATE_MS / 10000; i++) {
         used_ms[loans_present(&loans)->node->index] = loans.toynet->now.mono.ms;

@@ -42,7 +42,7 @@ UNIT_TEST(each_coin_has_its_own_lender)
     struct loans loans = loans_open(4, 0);
     struct toy_party *lender = toy_party(loans.toynet, 2);
     network_lend(lender->node->network, COIN_OWN, NULL);
-    toy_lend(lender, COIN_AUX, (struct toy_template){0});
+    toy_lend(lender, COIN_AUX, (struct toy_template){});
     network_borrow(loans.borrower->node->network, COIN_AUX, true);
     loans_borrow(&loans, 2 * TRIP_MS); // a refusal costs one round trip
     assert_int_equal(loans.borrower->borrowed[COIN_AUX].lender, 2);

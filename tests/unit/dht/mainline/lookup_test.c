@@ -5,9 +5,9 @@
 
 #define SPIES 1000 // nodes with numbers from here on are spies
 
-static const struct mainline_id key = {{0}};
+static const struct mainline_id key = {};
 static const struct krpc_transaction transaction = {{1, 2, 3, 4}};
-static const struct now start = {{1000}, {0}};
+static const struct now start = {{1000}, {}};
 
 static size_t number_of(const struct endpoint *endpoint)
 {
@@ -111,8 +111,8 @@ UNIT_TEST(three_queries_wait_two_seconds_for_their_address_and_transaction)
     assert_true(mainline_lookup_receive(lookup, &to[0], &answer));
     assert_false(mainline_lookup_receive(lookup, &to[0], &answer));
     assert_int_equal(mainline_lookup_deadline(lookup).ms, 3000);
-    assert_false(mainline_lookup_expire(lookup, (struct now){{2999}, {0}}, &silent));
-    assert_true(mainline_lookup_expire(lookup, (struct now){{3000}, {0}}, &silent));
+    assert_false(mainline_lookup_expire(lookup, (struct now){{2999}, {}}, &silent));
+    assert_true(mainline_lookup_expire(lookup, (struct now){{3000}, {}}, &silent));
     assert_false(mainline_lookup_receive(lookup, &silent, &answer));
     mainline_lookup_free(lookup);
 }
@@ -144,7 +144,7 @@ UNIT_TEST(nodes_named_by_a_liar_wait_after_two_have_failed)
     assert_true(mainline_lookup_receive(lookup, &to, &lie));
     for (; mainline_lookup_next(lookup, &transaction, start, &to) && number_of(&to) >= SPIES;
          wasted++)
-        assert_true(mainline_lookup_expire(lookup, (struct now){{3000}, {0}}, &silent));
+        assert_true(mainline_lookup_expire(lookup, (struct now){{3000}, {}}, &silent));
     assert_int_equal(wasted, 2);
     mainline_lookup_free(lookup);
 }

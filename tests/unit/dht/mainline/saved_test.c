@@ -20,7 +20,7 @@ static bool has(const struct mainline_saved *saved, size_t number)
 
 UNIT_TEST(silent_nodes_go_first_then_spies_then_the_oldest)
 {
-    struct mainline_saved saved = {0};
+    struct mainline_saved saved = {};
     const struct endpoint silent = public_endpoint(30);
     for (size_t i = 0; i < 64; i++)
         add(&saved, i == 20 ? spy_node(i) : valid_node(i));
@@ -40,7 +40,7 @@ UNIT_TEST(silent_nodes_go_first_then_spies_then_the_oldest)
 
 UNIT_TEST(loading_keeps_one_node_per_network_and_no_private_one)
 {
-    struct mainline_saved saved = {.scope = MAINLINE_TEST}, loaded = {0};
+    struct mainline_saved saved = {.scope = MAINLINE_TEST}, loaded = {};
     struct buffer out = buffer_init(MAINLINE_SAVED_SIZE_MAX);
     add(&saved, (struct mainline_node){.endpoint = endpoint_at("127.0.0.1", 6881)});
     add(&saved, (struct mainline_node){.endpoint = endpoint_at("20.0.1.200", 6881)});
@@ -56,7 +56,7 @@ UNIT_TEST(loading_keeps_one_node_per_network_and_no_private_one)
 
 UNIT_TEST(node_that_changes_to_an_invalid_id_loses_its_standing)
 {
-    struct mainline_saved saved = {0};
+    struct mainline_saved saved = {};
     add(&saved, valid_node(1));
     add(&saved, spy_node(1));
     assert_true(saved.count == 1 && !saved.nodes[0].is_valid);

@@ -192,7 +192,7 @@ UNIT_TEST(configured_or_mapped_address_is_not_restored)
 {
     struct network_toynet *toynet = lonely_toynet(7);
     struct net_node *node = &toynet->nodes[0];
-    node->config.public_ipv4 = (struct endpoint){0};
+    node->config.public_ipv4 = (struct endpoint){};
     restart(node);
     assert_false(publishes(node, &node->endpoint));
     map(node, node->endpoint);
@@ -206,7 +206,7 @@ UNIT_TEST(restored_address_is_dropped_if_the_only_peer_cannot_confirm_it)
     struct net_node *node = net_add(network_toynet_new(8));
     net_start(node);
     network_restore_addresses(node->network, (struct ip[2]){elsewhere.address}, net_now(node));
-    map(node, (struct endpoint){0}); // the router has no UPnP
+    map(node, (struct endpoint){}); // the router has no UPnP
     assert_true(publishes(node, &elsewhere));
     for (unsigned i = 0; i < 2; i++) {
         net_run(node->toynet, MINUTE_MS - 1000);

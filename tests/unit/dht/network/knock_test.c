@@ -104,7 +104,7 @@ UNIT_TEST(seed_without_udp_and_address_is_found_again_by_a_node_with_other_peers
 
     net_kill(seed);
     net_start(&toynet->nodes[0]);
-    network_add_seed(member->network, &(struct network_seed){toynet->nodes[0].endpoint, {{0}}},
+    network_add_seed(member->network, &(struct network_seed){toynet->nodes[0].endpoint, {}},
                      toynet->now);
     net_run(toynet, 10 * MINUTE_MS);
     assert_int_equal(member->peers, 1);

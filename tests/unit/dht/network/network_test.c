@@ -91,8 +91,8 @@ static void add_traffic(const struct network_toynet *toynet, size_t nodes,
 
 UNIT_TEST(what_one_sends_another_receives_by_type)
 {
-    struct network_traffic before[NETWORK_TYPES_COUNT] = {0};
-    struct network_traffic after[NETWORK_TYPES_COUNT] = {0};
+    struct network_traffic before[NETWORK_TYPES_COUNT] = {};
+    struct network_traffic after[NETWORK_TYPES_COUNT] = {};
     struct network_toynet *toynet = network_toynet_new(3);
     toynet->is_crowded = true;
     net_fill(toynet, 4);

@@ -64,7 +64,7 @@ UNIT_TEST(relay_stays_below_the_limit_of_the_release)
 {
     struct network_toynet *toynet = lonely_toynet(2);
     struct net_attacker *receiver = greeted(&toynet->nodes[0]);
-    struct token_bucket bucket = {0};
+    struct token_bucket bucket = {};
     unsigned counted = 0;
     for (uint32_t i = 0; i < 2; i++)
         send_grains(greeted(&toynet->nodes[0]), 1500 * i, 1500);

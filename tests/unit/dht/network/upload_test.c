@@ -109,7 +109,7 @@ UNIT_TEST(who_asks_rarely_is_answered_first)
     struct network_toynet *toynet = lonely_toynet(42);
     struct net_node *node = &toynet->nodes[0];
     struct hash256 ids[PEER_GET_IDS_MAX];
-    struct fetcher crowd[CROWD] = {0};
+    struct fetcher crowd[CROWD] = {};
     struct net_attacker *rare = NULL;
     mine(node, ids);
     for (size_t i = 0; i < CROWD; i++) {

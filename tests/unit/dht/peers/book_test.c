@@ -153,7 +153,7 @@ UNIT_TEST(full_book_gives_up_who_fails_before_all_others)
 UNIT_TEST(sample_is_random_bounded_and_well_formed)
 {
     struct pool pool;
-    unsigned seen[40] = {0};
+    unsigned seen[40] = {};
     pool_open(&pool, NULL);
     hear_many(&pool, 0, 40);
     struct buffer out = buffer_init(1 << 20);

@@ -397,7 +397,7 @@ UNIT_TEST(rotated_one_rests_for_an_hour)
     hear_many(&pool, 0, 20);
     settle(&pool);
     for (unsigned i = 0; i < 8; i++) {
-        struct peers_view before = {.since = {0}};
+        struct peers_view before = {.since = {}};
         pool_wait(&pool, PEERS_ROTATE_MS);
         for (uint32_t p = 1; p <= pool.last_peer; p++) {
             struct peers_view view;
@@ -465,7 +465,7 @@ UNIT_TEST(lost_ones_are_called_in_turns)
     struct pool pool;
     struct peers_dial dial;
     uint32_t peers[3];
-    unsigned calls[3] = {0};
+    unsigned calls[3] = {};
     pool_open(&pool, NULL);
     hear_many(&pool, 0, 3);
     for (unsigned i = 0; i < 3; i++)

@@ -809,7 +809,7 @@ UNIT_TEST(claim_of_a_peer_with_a_full_queue_waits_for_its_retry)
     struct sync *sync = toynet->nodes[0].sync;
     struct sync_peer *peer = sync_find_peer(sync, 2);
     peer->claims_more = true;
-    peer->better_since = (struct mono_time){0};
+    peer->better_since = (struct mono_time){};
     peer->full_until = mono_after(toynet_now(toynet).mono, FULL_RETRY_MS);
     assert_int_equal(sync_claim_deadline(sync).ms, peer->full_until.ms);
     toynet_free(toynet);

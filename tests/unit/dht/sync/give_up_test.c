@@ -242,7 +242,7 @@ UNIT_TEST(chain_that_only_its_silent_prover_has_makes_way_for_another_claim, scr
     struct batch *batch = script_batch(script, 1, 2);
     assert_true(goes_on_after(script, STALLED_MS - 1));
     answer(script, batch, script_bodies(script, 1, 1, 0));
-    batch->tried = (struct peer_set){{0}};
+    batch->tried = (struct peer_set){};
     assert_true(goes_on_after(script, STALLED_MS - 1));
     assert_false(goes_on_after(script, 1));
 }
@@ -328,7 +328,7 @@ UNIT_TEST(body_is_suspected_if_all_peers_deny_its_grain_in_the_first_round, scri
     // A time-out is no denial.
     struct batch *batch = deny_shares(script, 1);
     batch->late = batch->tried;
-    batch->tried = (struct peer_set){{0}};
+    batch->tried = (struct peer_set){};
     assert_true(goes_on_after(script, 0));
     assert_int_equal(batch->suspects_count, 0);
 }

@@ -48,7 +48,7 @@ static void add_grains(struct toynet_node *node, uint64_t first, uint64_t count)
             .anchor = tip.id, .coin = toy_anchor_header(), .height = tip.height + 1, .nonce = i};
         struct share_arrival arrival = {.bytes = bytes, .size = sizeof bytes};
         toy_make(&spec, bytes);
-        assert_int_equal(toy_add_share(&node->toy, &arrival, (struct now){.mono = {0}}),
+        assert_int_equal(toy_add_share(&node->toy, &arrival, (struct now){.mono = {}}),
                          VERDICT_VALID);
     }
     node->toy.shares_judged = 0;

@@ -267,7 +267,7 @@ UNIT_TEST(claim_without_a_fetch_is_delayed_unless_an_intact_own_chain_has_overta
 // Whether the proof goes on after `count` skeletons, although its budget is overdrawn.
 static bool goes_on_in_debt(struct script *script, uint32_t count)
 {
-    script->sync->proof_budgets[true] = (struct proof_budget){.until = {0}};
+    script->sync->proof_budgets[true] = (struct proof_budget){.until = {}};
     script->a->is_outbound = true;
     begin(script, SCRIPT_IDS - 1);
     script->sync->proving.received = 200000;

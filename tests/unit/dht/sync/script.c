@@ -387,8 +387,7 @@ struct peer_message script_shares(struct script *script, uint32_t first, uint32_
 struct peer_message script_share_and_stub(struct script *script, uint32_t n)
 {
     script_shares(script, n, 1);
-    peer_item_write(PEER_SHARES, (uint8_t[CHAIN_HEADER_SIZE]){0}, CHAIN_HEADER_SIZE,
-                    &script->items);
+    peer_item_write(PEER_SHARES, (uint8_t[CHAIN_HEADER_SIZE]){}, CHAIN_HEADER_SIZE, &script->items);
     return message_of(script, PEER_SHARES);
 }
 

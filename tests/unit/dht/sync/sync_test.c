@@ -156,7 +156,7 @@ UNIT_TEST(more_headers_than_one_answer_holds_are_fetched)
     for (uint64_t i = 0; i < 5000; i++) {
         uint8_t header[CHAIN_HEADER_SIZE];
         toy_make_header(&toy->best_header->id, 900000 + i, header);
-        assert_int_equal(table.add_headers(toy, 0, header, 1, (struct now){0}), VERDICT_VALID);
+        assert_int_equal(table.add_headers(toy, 0, header, 1, (struct now){}), VERDICT_VALID);
     }
     toy_grow(toy, &(struct toy_growth){.links = 3, .work = 1, .salt = 1});
     connect_all(toynet);
@@ -385,7 +385,7 @@ UNIT_TEST(what_a_waiting_share_lacks_is_asked_of_its_source)
     toy_grow(&toynet->nodes[3].toy, &(struct toy_growth){.links = 2, .grains = 3, .work = 5});
     struct network_chain table = node->served;
     struct toy_chain *toy = &toynet->nodes[3].toy;
-    assert_int_equal(table.add_headers(&node->toy, 0, toy->best_header->bytes, 1, (struct now){0}),
+    assert_int_equal(table.add_headers(&node->toy, 0, toy->best_header->bytes, 1, (struct now){}),
                      VERDICT_VALID);
     give_orphan(toynet, 3, 4);
     toynet_run(toynet, 5000);
@@ -405,7 +405,7 @@ UNIT_TEST(what_nobody_has_is_asked_for_ever_more_rarely)
     toynet_disconnect(toynet, 0, 3);
     toy_grow(away, &(struct toy_growth){.links = 1, .grains = 0, .work = 5});
     struct network_chain table = node->served;
-    assert_int_equal(table.add_headers(&node->toy, 0, away->best_header->bytes, 1, (struct now){0}),
+    assert_int_equal(table.add_headers(&node->toy, 0, away->best_header->bytes, 1, (struct now){}),
                      VERDICT_VALID);
     give_orphan(toynet, 3, 2);
     toynet_run(toynet, 500);

@@ -31,7 +31,7 @@ static uint64_t check_sum(const uint8_t *bytes)
 
 struct hash256 toy_make(const struct toy_spec *spec, uint8_t *bytes)
 {
-    static const uint8_t none[1] = {0};
+    static const uint8_t none[1] = {};
     memset(bytes, 0x5a, TOY_SHARE_SIZE);
     bytes[0] = 1;
     memcpy(bytes + 1, spec->anchor.bytes, 32);
@@ -77,7 +77,7 @@ size_t toy_make_body(struct hash256 *ids, size_t count, uint8_t *out)
 struct hash256 toy_anchor_header(void)
 {
     uint8_t bytes[CHAIN_HEADER_SIZE];
-    struct hash256 zero = {{0}};
+    struct hash256 zero = {};
     return toy_make_header(&zero, 7, bytes);
 }
 

@@ -9,7 +9,7 @@
 void toy_init(struct toy_chain *toy, uint64_t seed)
 {
     uint8_t header[CHAIN_HEADER_SIZE];
-    struct hash256 zero = {{0}};
+    struct hash256 zero = {};
     *toy = (struct toy_chain){.seeded = {seed}};
     toy->env = seeded_env(&toy->seeded);
     memset(toy->pool_id.bytes, 0x11, 32);
@@ -18,7 +18,7 @@ void toy_init(struct toy_chain *toy, uint64_t seed)
     toy->headers = map_new(&toy->env);
     toy_make_header(&zero, 7, header);
     struct network_chain table = toy_table(toy);
-    table.add_headers(toy, 0, header, 1, (struct now){0});
+    table.add_headers(toy, 0, header, 1, (struct now){});
 }
 
 static void free_shares(struct toy_share *share)
@@ -70,9 +70,9 @@ const struct toy_share *toy_link_at(const struct toy_chain *toy, uint32_t height
 
 static void add(struct toy_chain *toy, const struct toy_spec *spec, struct hash256 *id)
 {
-    static const uint8_t none[1] = {0};
+    static const uint8_t none[1] = {};
     uint8_t bytes[TOY_SHARE_SIZE];
-    struct now now = {{0}, {0}};
+    struct now now = {{}, {}};
     *id = toy_make(spec, bytes);
     struct share_arrival arrival = {
         .bytes = bytes,
@@ -93,7 +93,7 @@ static struct hash256 new_header(struct toy_chain *toy, const struct hash256 *pr
     uint8_t bytes[CHAIN_HEADER_SIZE];
     struct network_chain table = toy_table(toy);
     struct hash256 id = toy_make_header(prev, nonce, bytes);
-    enum verdict verdict = table.add_headers(toy, 0, bytes, 1, (struct now){0});
+    enum verdict verdict = table.add_headers(toy, 0, bytes, 1, (struct now){});
     assert(verdict == VERDICT_VALID);
     return id;
 }
@@ -177,13 +177,13 @@ static void copy_headers(struct toy_chain *to, const struct toy_header *header)
     if (header == NULL || map_find(to->headers, &header->id) != NULL)
         return;
     copy_headers(to, header->prev);
-    table.add_headers(to, 0, header->bytes, 1, (struct now){0});
+    table.add_headers(to, 0, header->bytes, 1, (struct now){});
 }
 
 void toy_copy(const struct toy_chain *from, struct toy_chain *to)
 {
     struct network_chain table = toy_table(to);
-    struct now now = {{0}, {0}};
+    struct now now = {{}, {}};
     for (const struct toy_header *at = from->first_header; at != NULL; at = at->next)
         copy_headers(to, at);
     // The list begins with the newest.

@@ -192,7 +192,7 @@ void toynet_tell(struct sync_toynet *toynet, size_t number)
 static void answer(struct sync_toynet *toynet, struct toynet_node *node, size_t asker,
                    const struct peer_message *request)
 {
-    struct serve serve = {0};
+    struct serve serve = {};
     enum peer_message_type type;
     if (node->answers_left == 0)
         return;

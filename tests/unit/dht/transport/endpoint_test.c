@@ -29,14 +29,14 @@ static void must_read(struct endpoint endpoint, const char *expected)
 // Includes the examples of RFC 5952, section 4.
 UNIT_TEST(text_is_as_people_write_it)
 {
-    must_read((struct endpoint){0}, "-");
+    must_read((struct endpoint){}, "-");
     must_read(v4(255, 254, 253, 252), "255.254.253.252:8400");
     must_read(v6((const uint16_t[8]){0x2001, 0xdb8, 0, 0, 0, 0, 0, 1}), "[2001:db8::1]:8400");
     must_read(v6((const uint16_t[8]){0x2001, 0xdb8, 0, 1, 1, 1, 1, 1}),
               "[2001:db8:0:1:1:1:1:1]:8400");
     must_read(v6((const uint16_t[8]){0x2001, 0, 0, 1, 0, 0, 0, 1}), "[2001:0:0:1::1]:8400");
     must_read(v6((const uint16_t[8]){0x2001, 0xdb8, 0, 0, 1, 0, 0, 1}), "[2001:db8::1:0:0:1]:8400");
-    must_read(v6((const uint16_t[8]){0}), "[::]:8400");
+    must_read(v6((const uint16_t[8]){}), "[::]:8400");
     must_read(v6((const uint16_t[8]){[7] = 1}), "[::1]:8400");
     must_read(v6((const uint16_t[8]){0xfe80}), "[fe80::]:8400");
     struct endpoint longest =
@@ -73,7 +73,7 @@ UNIT_TEST(groups_are_the_first_bits_of_a_family)
     struct endpoint six = v6((const uint16_t[8]){0x0a01, 0x0203});
     assert_false(share(v4(10, 1, 2, 3), six, 32, 32));
     assert_false(share(v4(10, 1, 2, 3), six, 0, 0));
-    assert_false(share((struct endpoint){0}, v4(0, 0, 0, 0), 0, 0));
+    assert_false(share((struct endpoint){}, v4(0, 0, 0, 0), 0, 0));
     struct endpoint a = v6((const uint16_t[8]){0x2001, 0xdb8, 1, 0xff00});
     struct endpoint b = v6((const uint16_t[8]){0x2001, 0xdb8, 1, 0x0100});
     struct endpoint c = v6((const uint16_t[8]){0x2001, 0xdb8, 2, 0xff00});
@@ -88,7 +88,7 @@ UNIT_TEST(missing_endpoint_is_written_as_no_bytes)
 {
     uint8_t bytes[18];
     struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
-    endpoint_write(&(struct endpoint){0}, &out);
+    endpoint_write(&(struct endpoint){}, &out);
     assert_int_equal(out.size, 0);
 }
 

@@ -47,7 +47,7 @@ UNIT_TEST(maps_floats_extensions_and_bare_values_are_refused)
             CHECK(0x91, types[i], 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0), 0);
     assert_int_equal(CHECK(0x01), 0);
     assert_int_equal(CHECK(0xc4, 0), 0);
-    assert_false(envelope_check("", 0, &(size_t){0}));
+    assert_false(envelope_check("", 0, &(size_t){}));
 }
 
 UNIT_TEST(depth_of_four_is_the_most)

@@ -238,7 +238,7 @@ static inline void raw_call(struct raw_end *raw, struct end *listener,
 static inline void raw_call_well(struct raw_end *raw, struct end *listener,
                                  const struct identity *identity)
 {
-    uint8_t payload[1 + RECORD_SIZE_MAX] = {0};
+    uint8_t payload[1 + RECORD_SIZE_MAX] = {};
     payload[0] = (uint8_t)node_record_bytes(identity, &listener->membership, 1, payload + 1);
     raw_call(raw, listener, identity, payload);
 }

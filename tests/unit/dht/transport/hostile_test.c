@@ -259,7 +259,7 @@ UNIT_TEST(frame_over_the_largest_closes_before_it_came)
 static void call_with_record(const struct node_record *record, const struct identity *signer,
                              const struct identity *caller, struct end *b)
 {
-    uint8_t payload[256] = {0};
+    uint8_t payload[256] = {};
     struct raw_end raw;
     struct node_record copy = *record;
     record_sign(&copy, signer);
@@ -324,7 +324,7 @@ UNIT_TEST(padding_after_the_record_must_be_zeros)
     struct identity identity;
     struct raw_end raw;
     struct end *b = end_new(2);
-    uint8_t payload[1 + RECORD_SIZE_MAX] = {0};
+    uint8_t payload[1 + RECORD_SIZE_MAX] = {};
     node_identity(&identity, 1);
     payload[0] = (uint8_t)node_record_bytes(&identity, &b->membership, 1, payload + 1);
     payload[255] = 1;
@@ -336,7 +336,7 @@ UNIT_TEST(padding_after_the_record_must_be_zeros)
 
 UNIT_TEST(caller_with_a_useless_key_is_told_at_the_next_tick)
 {
-    static const struct transport_key zero = {{0}};
+    static const struct transport_key zero = {};
     struct end *a = end_new(1);
     end_call(a, &zero);
     assert_int_equal(a->closed, 0);
@@ -357,13 +357,13 @@ struct foul {
 };
 
 static const struct foul fouls[] = {
-    {"short ping", 0, 7, {0}, TRANSPORT_CLOSE_MALFORMED},
-    {"long ping", 0, 9, {0}, TRANSPORT_CLOSE_MALFORMED},
-    {"short pong", 1, 0, {0}, TRANSPORT_CLOSE_MALFORMED},
+    {"short ping", 0, 7, {}, TRANSPORT_CLOSE_MALFORMED},
+    {"long ping", 0, 9, {}, TRANSPORT_CLOSE_MALFORMED},
+    {"short pong", 1, 0, {}, TRANSPORT_CLOSE_MALFORMED},
     {"pong nobody asked for", 1, 8, {1, 2, 3}, TRANSPORT_OPEN},
-    {"type for later", 4, 100, {0}, TRANSPORT_OPEN},
-    {"type for later", 15, FRAME_PAYLOAD_MAX, {0}, TRANSPORT_OPEN},
-    {"first without a head", 2, 5, {0}, TRANSPORT_CLOSE_MALFORMED},
+    {"type for later", 4, 100, {}, TRANSPORT_OPEN},
+    {"type for later", 15, FRAME_PAYLOAD_MAX, {}, TRANSPORT_OPEN},
+    {"first without a head", 2, 5, {}, TRANSPORT_CLOSE_MALFORMED},
     {"first of no lane", 2, FRAME_PAYLOAD_MAX, {4, 16, 0, 0, 1, 0}, TRANSPORT_CLOSE_MALFORMED},
     {"first of a type of the transport",
      2,
@@ -392,9 +392,9 @@ static const struct foul fouls[] = {
      FRAME_PAYLOAD_MAX,
      {0, 16, 255, 255, 255, 255},
      TRANSPORT_CLOSE_MESSAGE_REFUSED},
-    {"next without a lane", 3, 0, {0}, TRANSPORT_CLOSE_MALFORMED},
+    {"next without a lane", 3, 0, {}, TRANSPORT_CLOSE_MALFORMED},
     {"next of no lane", 3, 10, {4}, TRANSPORT_CLOSE_MALFORMED},
-    {"next without a first", 3, 10, {0}, TRANSPORT_CLOSE_MALFORMED},
+    {"next without a first", 3, 10, {}, TRANSPORT_CLOSE_MALFORMED},
 };
 
 static struct end *open_raw(struct raw_end *raw)
@@ -508,7 +508,7 @@ UNIT_TEST(flood_of_pings_makes_one_answer_wait)
 {
     struct raw_end raw;
     struct end *b = open_raw(&raw);
-    uint8_t value[8] = {0};
+    uint8_t value[8] = {};
     for (unsigned i = 0; i < 1000; i++) {
         value[0] = (uint8_t)i;
         raw_send(&raw, b, 0, value, sizeof value);

@@ -292,7 +292,7 @@ UNIT_TEST(other_prologue_or_secret_fails_at_the_first_tag)
 
 UNIT_TEST(keys_that_make_every_secret_zero_are_refused)
 {
-    static const uint8_t zero[32] = {0};
+    static const uint8_t zero[32] = {};
     static const uint8_t secret[32] = {1, 2, 3};
     uint8_t room[NOISE_OVERHEAD_1];
     struct noise_handshake handshake;

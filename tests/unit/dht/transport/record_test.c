@@ -120,7 +120,7 @@ UNIT_TEST(every_other_length_is_malformed)
     struct identity identity;
     struct membership membership = node_membership();
     struct node_record record;
-    uint8_t bytes[RECORD_SIZE_MAX + 1] = {0};
+    uint8_t bytes[RECORD_SIZE_MAX + 1] = {};
     node_identity(&identity, 1);
     fill(&record, &identity);
     size_t size = encode(&record, bytes);

@@ -29,7 +29,7 @@ static void meet(struct meeting *meeting, bool is_private)
 static bool knock_at(struct meeting *meeting, const struct dht_key *key,
                      const struct identity *node, const struct identity *named)
 {
-    uint8_t bytes[2 + RECORD_SIZE_MAX] = {0};
+    uint8_t bytes[2 + RECORD_SIZE_MAX] = {};
     struct node_record record;
     struct stream_knock_keys keys;
     stream_knock_init(&meeting->knock, &meeting->membership, key, &meeting->env);

@@ -194,7 +194,7 @@ UNIT_TEST(full_queue_refuses_bulk_first_and_urgent_last)
     struct end *a;
     struct end *b;
     struct transport_stats stats;
-    uint8_t data[976] = {0};
+    uint8_t data[976] = {};
     end_pair(&a, &b);
     for (unsigned lane = TRANSPORT_LANES_COUNT; lane-- > 0;) {
         while (transport_send(a->transport, (enum transport_lane)lane, 50, data, sizeof data))

@@ -252,7 +252,7 @@ UNIT_TEST(consuming_keeps_the_rest)
 
 UNIT_TEST(clearing_a_zeroed_buffer_is_fine)
 {
-    struct buffer buffer = {0};
+    struct buffer buffer = {};
     buffer_clear(&buffer);
     buffer_consume(&buffer, 0);
     write_u8(&buffer, 1); // its cap is 0

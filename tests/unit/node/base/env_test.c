@@ -19,7 +19,7 @@ UNIT_TEST(numbers_below_a_bound_reach_every_value_equally)
 {
     uint64_t seed = 1;
     struct env env = {.random = seeded_random, .context = &seed};
-    unsigned counts[7] = {0};
+    unsigned counts[7] = {};
     for (int i = 0; i < 70000; i++) {
         uint64_t value = env_random_below(&env, 7);
         assert_true(value < 7);

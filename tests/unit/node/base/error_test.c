@@ -5,7 +5,7 @@
 
 UNIT_TEST(a_new_error_replaces_code_and_text)
 {
-    struct error error = {0};
+    struct error error = {};
     assert_false(error_is_set(&error));
     assert_false(error_set_code(&error, ERROR_LOGIN, "user %s is refused", "ana"));
     assert_true(error_is_set(&error));

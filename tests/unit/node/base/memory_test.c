@@ -10,7 +10,7 @@
 
 UNIT_TEST(new_memory_is_zeroed)
 {
-    const uint8_t zeros[64] = {0};
+    const uint8_t zeros[64] = {};
     uint8_t *memory = memory_new(4, 16);
     assert_memory_equal(memory, zeros, sizeof zeros);
     free(memory);

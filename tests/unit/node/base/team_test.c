@@ -50,7 +50,7 @@ UNIT_TEST(tag_with_a_team_has_one_form)
             other[at] = (uint8_t)value;
             if (value != tag[at] && team_from_tag(other, &read)) {
                 assert_string_not_equal(read.name, team.name);
-                uint8_t again[TEAM_TAG_SIZE] = {0};
+                uint8_t again[TEAM_TAG_SIZE] = {};
                 memcpy(again, other, TEAM_TAG_OWN);
                 team_to_tag(&read, again);
                 assert_memory_equal(again, other, sizeof(other));

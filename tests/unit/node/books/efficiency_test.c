@@ -150,7 +150,7 @@ UNIT_TEST(counts_age_while_the_node_is_down_but_not_by_a_clock_that_was_reset, b
     mine(test, 2 * HOUR, 3000, 2, COUNTED_REJECTED);
     efficiency_save(&test->book, test->now);
     efficiency_open(&test->book, test->book.store,
-                    (struct now){.mono = test->now.mono, .wall = {0}});
+                    (struct now){.mono = test->now.mono, .wall = {}});
     assert_true(test->own->is_wasting);
     assert_int_equal(efficiency_figures(test->own, EFFICIENCY_DAY_MS).shares, 2400);
     test->now.wall.ms += 23 * HOUR;

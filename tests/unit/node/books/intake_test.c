@@ -131,7 +131,7 @@ static void fill(void *, void *out, size_t size)
 
 static bool start(struct fixture *fixture, struct store *store, bool is_live)
 {
-    struct error error = {0};
+    struct error error = {};
     struct log *log = test_log_new(&fixture->lines, LOG_INFO);
     const struct env env = {fill, NULL, log};
     struct intake intake = {.env = &env,
@@ -179,7 +179,7 @@ static bool has_gap(const struct fixture *fixture, struct store *store, enum gap
     struct gaps gaps;
     const struct env env = {fill, NULL, NULL};
     struct sharechain *chain =
-        sharechain_new(&env, &fixture->pool, store, &(struct sharechain_events){0});
+        sharechain_new(&env, &fixture->pool, store, &(struct sharechain_events){});
     struct ledger *ledger = ledger_new(&env, chain, store, 0);
     ledger_gaps(ledger, COIN_OWN, 0, &gaps);
     ledger_free(ledger);
@@ -330,7 +330,7 @@ UNIT_TEST(live_upgrade_leaves_a_large_ledger_to_the_next_start, set_up, tear_dow
 
 static bool sum_work(void *sum, struct bytes_view, struct bytes_view value)
 {
-    struct work_list list = {0};
+    struct work_list list = {};
     work_list_decode(&list, value);
     for (size_t i = 0; i < list.count; i++)
         *(double *)sum += list.items[i].shares;

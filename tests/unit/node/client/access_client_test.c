@@ -9,7 +9,7 @@
 UNIT_TEST(files_of_another_user_are_left_alone)
 {
     const struct test_folder folder = test_folder_new();
-    struct error error = {0};
+    struct error error = {};
     bool is_root = geteuid() == 0;
     // Only root can change the owner; other users test with /, which belongs to root.
     if (is_root)

@@ -81,7 +81,7 @@ UNIT_TEST(addresses_of_every_chain_and_kind_convert_both_ways)
 {
     for (size_t i = 0; i < sizeof canonical / sizeof canonical[0]; i++) {
         assert_decodes(canonical[i].chain, canonical[i].address, canonical[i].script);
-        struct script script = {0};
+        struct script script = {};
         char text[ADDRESS_SIZE_MAX];
         script.size = (uint8_t)unhex(canonical[i].script, script.bytes, sizeof script.bytes);
         assert_true(address_encode(chain_params_by_name(canonical[i].chain), &script, text));

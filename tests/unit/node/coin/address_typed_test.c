@@ -132,7 +132,7 @@ UNIT_TEST(kinds_that_can_be_paid_are_listed_by_coin)
         for (int fill = 0; fill <= 0xff; fill += 0xff) {
             uint8_t hash[32];
             memset(hash, fill, sizeof(hash));
-            struct script scripts[] = {script_p2pkh(hash), script_p2sh(hash), {0}, {0}};
+            struct script scripts[] = {script_p2pkh(hash), script_p2sh(hash), {}, {}};
             assert_true(script_witness(0, hash, 20, &scripts[2]));
             assert_true(script_witness(1, hash, 32, &scripts[3]));
             for (size_t j = 0; j < (chain_has_segwit(params) ? 4 : 2); j++) {

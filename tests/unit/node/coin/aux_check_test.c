@@ -125,7 +125,7 @@ UNIT_TEST(proof_of_work_and_size_have_limits)
 UNIT_TEST(cut_block_is_malformed)
 {
     const struct aux_spec spec = usual();
-    const struct hash256 pow = {{0}};
+    const struct hash256 pow = {};
     struct buffer block;
     aux_make(&spec, &block);
     for (size_t size = 0; size < block.size; size++) {

@@ -262,7 +262,7 @@ UNIT_TEST(block_without_witnesses_has_the_coinbase_as_it_is)
     source.rules = "[]";
     source.transactions = LIST_1(FIRST("'depends':[],'fee':1000,'sigops':8"));
     struct block_template *made = parse_good(&source);
-    uint8_t header[HEADER_SIZE] = {0};
+    uint8_t header[HEADER_SIZE] = {};
     uint8_t coinbase[200];
     size_t coinbase_size = unhex(BLOCK_1_COINBASE, coinbase, sizeof coinbase);
     struct buffer out = buffer_init(10000);

@@ -18,7 +18,7 @@ static void assert_sifted(size_t room, size_t step, const char *expected)
 {
     static const char text[] = HEAD TXS TAIL;
     static uint8_t memory[LIMIT_TEMPLATE_TEXT_SIZE + sizeof text]; // only its end is touched
-    struct template_sieve sieve = {0};
+    struct template_sieve sieve = {};
     size_t used = LIMIT_TEMPLATE_TEXT_SIZE - room;
     struct buffer body = buffer_init_fixed(memory, sizeof memory);
     body.size = used;
@@ -43,7 +43,7 @@ UNIT_TEST(overlong_list_becomes_its_summary_however_the_answer_is_split)
 UNIT_TEST(list_of_too_many_tokens_becomes_its_count)
 {
     for (uint32_t count = SIEVE_TOKENS_MAX / 2; count <= SIEVE_TOKENS_MAX / 2 + 1; count++) {
-        struct template_sieve sieve = {0};
+        struct template_sieve sieve = {};
         struct buffer body = buffer_init(SIEVE_REPLY_SIZE);
         template_sieve_write(&sieve, HEAD "[{}", strlen(HEAD "[{}"), &body);
         for (uint32_t i = 1; i < count; i++)
@@ -62,7 +62,7 @@ UNIT_TEST(fee_that_is_no_amount_gives_no_sum)
     static const char *const fees[] = {"",      "-1",  "1.5",  "1e3",
                                        "\"1\"", "[1]", "null", "18446744073709551617"};
     for (size_t i = 0; i < sizeof(fees) / sizeof(*fees); i++) {
-        struct template_sieve sieve = {0};
+        struct template_sieve sieve = {};
         struct buffer body = buffer_init(LIMIT_RPC_REPLY_SIZE);
         template_sieve_write(&sieve, HEAD "[{\"fee\":", strlen(HEAD "[{\"fee\":"), &body);
         template_sieve_write(&sieve, fees[i], strlen(fees[i]), &body);

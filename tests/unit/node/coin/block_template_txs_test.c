@@ -54,7 +54,7 @@ UNIT_TEST(what_fits_stays_whole)
     struct fake fake;
     char out[TXS_MAX + 1];
     fake_init(&fake);
-    assert_string_equal(trim(&fake, &(struct template_room){0}, out), "");
+    assert_string_equal(trim(&fake, &(struct template_room){}, out), "");
     fake_add(&fake, 400, 4, -1);
     fake_add(&fake, 600, 0, 0);
     assert_string_equal(trim(&fake, &(struct template_room){.weight = 1000, .sigops = 4}, out),
@@ -133,7 +133,7 @@ struct sums {
 
 static struct sums sum(const struct fake *fake, const bool *is_counted)
 {
-    struct sums sums = {0};
+    struct sums sums = {};
     for (size_t i = 0; i < fake->view.count; i++) {
         if (!is_counted[i])
             continue;

@@ -118,7 +118,7 @@ UNIT_TEST(random_keys_return_from_their_encoding)
 
 UNIT_TEST(invalid_secrets_and_points_fail)
 {
-    uint8_t secret[CURVE_SECRET_SIZE] = {0};
+    uint8_t secret[CURVE_SECRET_SIZE] = {};
     struct curve_x x;
     assert_false(curve_public(secret, &x));
     memset(secret, 0xff, sizeof secret);
@@ -126,7 +126,7 @@ UNIT_TEST(invalid_secrets_and_points_fail)
     memset(secret, 1, sizeof secret);
     assert_true(curve_public(secret, &x));
     // No point has x = 0.
-    assert_false(curve_shared(secret, &(struct curve_x){{0}}, &x));
+    assert_false(curve_shared(secret, &(struct curve_x){}, &x));
 }
 
 // Vector 0 of BIP 340.
@@ -135,13 +135,13 @@ UNIT_TEST(bip340_signature_is_made_and_verified)
     uint8_t secret[CURVE_SECRET_SIZE] = {[31] = 3};
     uint8_t signature[CURVE_SIGNATURE_SIZE];
     uint8_t expected[CURVE_SIGNATURE_SIZE];
-    struct hash256 message = {{0}};
+    struct hash256 message = {};
     struct curve_x key;
     unhex("e907831f80848d1069a5371b402410364bdf1c5f8307b0084c55f1ce2dca8215"
           "25f66a4a85ea8b71e482a74f382d2ce5ebeee8fdb2172f477df4900d310536c0",
           expected, sizeof expected);
     assert_true(curve_public(secret, &key));
-    assert_true(curve_sign(secret, &message, (uint8_t[32]){0}, signature));
+    assert_true(curve_sign(secret, &message, (uint8_t[32]){}, signature));
     assert_memory_equal(signature, expected, sizeof signature);
     assert_true(curve_verify(&key, &message, signature));
     message.bytes[0] ^= 1;
@@ -150,5 +150,5 @@ UNIT_TEST(bip340_signature_is_made_and_verified)
     signature[63] ^= 1;
     assert_false(curve_verify(&key, &message, signature));
     memset(secret, 0, sizeof secret);
-    assert_false(curve_sign(secret, &message, (uint8_t[32]){0}, signature));
+    assert_false(curve_sign(secret, &message, (uint8_t[32]){}, signature));
 }

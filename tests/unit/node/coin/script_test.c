@@ -31,7 +31,7 @@ UNIT_TEST(five_kinds_are_known)
 UNIT_TEST(every_changed_opcode_and_size_is_another_script)
 {
     for (size_t i = 0; i < 5; i++) {
-        uint8_t bytes[64] = {0};
+        uint8_t bytes[64] = {};
         struct script script;
         size_t size = unhex(kinds[i].hex, bytes, sizeof bytes);
         assert_int_equal(script_kind(bytes, size - 1), SCRIPT_OTHER);
@@ -81,7 +81,7 @@ UNIT_TEST(what_nobody_can_be_paid_to_is_other)
 UNIT_TEST(scripts_built_from_hashes_hold_them)
 {
     uint8_t hash[20];
-    uint8_t program[40] = {0};
+    uint8_t program[40] = {};
     unhex(HASH_20, hash, sizeof hash);
     unhex(HASH_32, program, sizeof program);
     struct script built[5] = {script_p2pkh(hash), script_p2sh(hash)};
@@ -89,7 +89,7 @@ UNIT_TEST(scripts_built_from_hashes_hold_them)
     assert_true(script_witness(0, program, 32, &built[3]));
     assert_true(script_witness(1, program, 32, &built[4]));
     for (size_t i = 0; i < 5; i++) {
-        struct script expected = {0};
+        struct script expected = {};
         expected.size = (uint8_t)unhex(kinds[i].hex, expected.bytes, sizeof expected.bytes);
         assert_memory_equal(&built[i], &expected, sizeof expected);
         size_t size;
@@ -122,7 +122,7 @@ UNIT_TEST(unused_bytes_are_zero_so_that_scripts_compare_as_structs)
 
 static struct script raw(const char *hex)
 {
-    struct script script = {0};
+    struct script script = {};
     script.size = (uint8_t)unhex(hex, script.bytes, sizeof script.bytes);
     return script;
 }

@@ -158,7 +158,7 @@ UNIT_TEST(only_a_mark_without_a_process_is_a_crash)
     struct crashes crashes;
     assert_int_equal(mkdir(test_folder_file(&folder, "chain", path), 0700), 0);
     for (int has_ended = 0; has_ended <= 1; has_ended++) {
-        crashes_open(&crashes, folder.path, false, (struct now){0});
+        crashes_open(&crashes, folder.path, false, (struct now){});
         assert_false(crashes_has_left_mark(folder.path));
         *next_error(CALL_THREAD) = has_ended ? EAGAIN : 0;
         crashes_close(&crashes, has_ended);

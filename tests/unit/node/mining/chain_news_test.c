@@ -48,7 +48,7 @@ UNIT_TEST(each_deep_fork_is_reported_once)
     struct told told = {.events_count = 0};
     struct node_core core = {
         .log = test_log_new(&told.lines, LOG_INFO), .publish = note_event, .context = &told};
-    struct chain_news watch = {.core = &core, .credit = &(struct credit_watch){0}};
+    struct chain_news watch = {.core = &core, .credit = &(struct credit_watch){}};
     struct swarm_progress progress = {.deep_forks = 1, .links_left = 500};
     look(&watch, progress, 1);
     look(&watch, progress, 2);

@@ -22,11 +22,11 @@ static bool rests_again(const char *name, double erased_windows)
                                  .rest_until = level_add(now, -3 * (int64_t)pool.window_blocks / 4),
                                  .forgive_at = level_add(now, pool.window_blocks)};
     struct credit_set *set = &watch.sets[CREDIT_OWNER];
-    int64_t slot = levels_above(watch.rest_until, (struct level){0}) / CREDIT_SLOT_LEVELS;
+    int64_t slot = levels_above(watch.rest_until, (struct level){}) / CREDIT_SLOT_LEVELS;
     set->count = (size_t)(erased_windows * pool.window_blocks / CREDIT_SLOT_LEVELS);
     for (size_t i = 0; i < set->count; i++)
         set->samples[i] = (struct credit_sample){.slot = slot++, .weight = 1};
-    credit_watch_follow(&watch, true, (struct wall_time){0});
+    credit_watch_follow(&watch, true, (struct wall_time){});
     bool is_resting = credit_watch_is_resting(&watch);
     sharechain_free(chain);
     maker_env_clear(&env);

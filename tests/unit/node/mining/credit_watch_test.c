@@ -254,7 +254,7 @@ UNIT_TEST(each_share_of_a_slot_is_drawn_alike, set_up, tear_down)
     struct screening_test *test = *state;
     struct credit_set *set = &test->watch.sets[CREDIT_OWNER];
     struct hash256 ids[4];
-    size_t drawn[4] = {0};
+    size_t drawn[4] = {};
     for (size_t i = 0; i < 4; i++)
         ids[i] = find(test, test->best, MAKER_GRAIN);
     for (int round = 0; round < 4000; round++) {

@@ -30,7 +30,7 @@ static enum tips_state arrive(struct followed_chain *chain, int count, int64_t e
 
 UNIT_TEST(ten_old_tips_in_a_row_count_until_a_current_one_arrives)
 {
-    struct followed_chain chain = {0};
+    struct followed_chain chain = {};
     assert_int_equal(look(&chain, 3000), TIPS_UNDECIDED);
     assert_int_equal(arrive(&chain, 9, 60, 601), TIPS_UNDECIDED);
     assert_int_equal(arrive(&chain, 1, 60, 600), TIPS_UNDECIDED);
@@ -42,14 +42,14 @@ UNIT_TEST(ten_old_tips_in_a_row_count_until_a_current_one_arrives)
 
 UNIT_TEST(rare_blocks_of_old_jobs_are_current)
 {
-    struct followed_chain chain = {0};
+    struct followed_chain chain = {};
     assert_int_equal(arrive(&chain, 30, 3600, 180), TIPS_CURRENT);
 }
 
 UNIT_TEST(daemon_that_catches_up_is_not_late)
 {
     for (int64_t every_s = 0; every_s < 300; every_s += 20) {
-        struct followed_chain chain = {0};
+        struct followed_chain chain = {};
         for (int64_t age_s = 86400; age_s > 0; age_s -= 600 - every_s)
             assert_int_not_equal(arrive(&chain, 1, every_s, age_s), TIPS_OLD);
     }
@@ -57,7 +57,7 @@ UNIT_TEST(daemon_that_catches_up_is_not_late)
 
 UNIT_TEST(changes_between_known_tips_are_no_arrivals)
 {
-    struct followed_chain chain = {0};
+    struct followed_chain chain = {};
     arrive(&chain, 5, 60, 0);
     for (int i = 0; i < 20; i++) {
         chain.height -= 2;

@@ -90,7 +90,7 @@ TWO_VERSIONS_TEST(sync_waits_for_each_hash_and_computes_none_itself, 1, 3)
 VERSION_TEST(jobs_in_progress_are_bounded_and_results_stay_apart, 3)
 {
     struct pair pair;
-    uint8_t header[HEADER_SIZE] = {0};
+    uint8_t header[HEADER_SIZE] = {};
     uint32_t number = 0;
     pair_open(&pair, state, 2);
     struct hasher *hasher = hasher_for_b(&pair);

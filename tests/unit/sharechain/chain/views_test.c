@@ -102,7 +102,7 @@ UNIT_TEST(script_gets_its_own_shares_and_weights)
     struct seen all, own;
     struct script_weights weights;
     struct link_view link;
-    struct u256 window = {{0}}, after = {{0}};
+    struct u256 window = {}, after = {};
     size_t count = 0;
     uint64_t next;
     browse_all(scene, NULL, SHARES_MAX, &all);

@@ -151,7 +151,7 @@ static void shuffle(struct seeded *seeded, size_t *order, size_t count)
 UNIT_TEST(verdicts_do_not_depend_on_the_order_of_arrival)
 {
     struct seeded seeded = {11};
-    size_t seen[3] = {0};
+    size_t seen[3] = {};
     for (int round = 0; round < 20; round++) {
         static struct tree tree;
         enum verdict verdicts[64];

@@ -8,7 +8,7 @@
 
 #define START 1700000000u
 
-static const struct hash256 best_pow = {{0}}; // meets every target
+static const struct hash256 best_pow = {}; // meets every target
 
 struct fixture {
     struct seeded seeded;

@@ -463,7 +463,7 @@ UNIT_TEST(record_that_is_too_long_or_of_another_header_counts_as_lost)
     } cases[] = {{300, HEADER_SIZE + 16 + 33}, {400, 1000}, {1, HEADER_SIZE + 16 + 32}};
     struct scene *scene = scene_new();
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        uint8_t key[HEADER_KEY_SIZE], value[1000] = {0};
+        uint8_t key[HEADER_KEY_SIZE], value[1000] = {};
         const struct header_node *node = &scene->nodes[300 + 100 * i];
         struct hash256 lost;
         memcpy(value, scene->nodes[cases[i].from].bytes, HEADER_SIZE);
@@ -484,7 +484,7 @@ UNIT_TEST(record_that_is_too_long_ends_an_answer)
     header_store_key(&ref, bytes);
     struct buffer value = buffer_init(SIZE_MAX);
     assert_int_equal(record_get(scene->store, RECORD_HEADER, key, &value), FOUND_YES);
-    write_bytes(&value, (uint8_t[33]){0}, 33);
+    write_bytes(&value, (uint8_t[33]){}, 33);
     record_put(scene->store, RECORD_HEADER, key, (struct bytes_view){value.data, value.size});
     assert_int_equal(serve(scene, NULL, 0, 1), 499);
     buffer_clear(&value);

@@ -112,7 +112,7 @@ static void open_with_horizon(struct pair *pair, void **state, uint16_t horizon)
     struct pool pool;
     port_pool_version(&pool, *(const uint8_t *)*state);
     pool.horizon = horizon;
-    assert_true(pool_finish(&pool, &(struct pool_error){0}));
+    assert_true(pool_finish(&pool, &(struct pool_error){}));
     pair_open_with(pair, &pool, 1);
 }
 

@@ -103,7 +103,7 @@ VERSION_TEST(second_record_of_a_share_is_removed, 3)
 VERSION_TEST(share_whose_key_is_too_long_is_not_loaded, 3)
 {
     struct pair pair;
-    uint8_t bytes[RECORD_KEY_SIZE + 1] = {0};
+    uint8_t bytes[RECORD_KEY_SIZE + 1] = {};
     pair_open(&pair, state, 1);
     const struct hash256 tip = tip_of(&pair.a);
     const struct bytes_view key = key_of(bytes, 0, pair.a.chain->best->entry->record);
@@ -120,7 +120,7 @@ VERSION_TEST(share_whose_key_is_too_long_is_not_loaded, 3)
 VERSION_TEST(key_that_is_too_long_does_not_remove_the_share_whose_number_it_begins_with, 3)
 {
     struct pair pair;
-    uint8_t bytes[RECORD_KEY_SIZE + 1] = {0};
+    uint8_t bytes[RECORD_KEY_SIZE + 1] = {};
     const struct bytes_view longer = {bytes, sizeof bytes};
     pair_open(&pair, state, 1);
     const struct hash256 tip = tip_of(&pair.a);
@@ -218,7 +218,7 @@ VERSION_TEST(share_on_an_invalid_header_is_damage_if_the_coin_has_no_fast_blocks
     buffer_clear(&value);
     struct sharechain *chain = sharechain_new(&pair.a.env, &pair.pool, pair.a.store, NULL);
     hash_set_add(&chain->headers->invalid, &header.prev);
-    assert_true(sharechain_load(chain, &(struct error){0}));
+    assert_true(sharechain_load(chain, &(struct error){}));
     assert_true(sharechain_load_found_damage(chain));
     sharechain_free(chain);
     pair_close(&pair);
@@ -246,7 +246,7 @@ TWO_VERSIONS_TEST(failed_read_of_either_chain_refuses_the_load, 1, 3)
     open_with_other_chain(&pair, state);
     store_end_start(pair.b.store); // or the store would repeat the read
     for (unsigned good = 0; hanging.late_count > 0; good++) {
-        struct error error = {0};
+        struct error error = {};
         struct sharechain *chain = sharechain_new(&pair.b.env, &pair.pool, pair.b.store, NULL);
         hanging_store_hang(&hanging, pair.b.store);
         hanging.period = 100000;
@@ -330,7 +330,7 @@ static int open_pruned(void **state)
 static uint32_t root_with(struct port_node *node, enum record_kind kind, struct bytes_view key,
                           struct bytes_view value)
 {
-    struct error error = {0};
+    struct error error = {};
     struct buffer root = value_of(node, RECORD_ROOT, RECORD_NO_KEY);
     struct buffer old = value_of(node, kind, key);
     record_put(node->store, kind, key, value);
@@ -381,7 +381,7 @@ VERSION_TEST(list_of_shares_fails_if_the_record_of_a_grain_is_cut_short, 3)
 VERSION_TEST(record_of_the_pool_that_is_cut_short_refuses_the_load, 3)
 {
     struct pair pair;
-    struct error error = {0};
+    struct error error = {};
     pair_open(&pair, state, 1);
     record_put(pair.a.store, RECORD_POOL, RECORD_NO_KEY,
                (struct bytes_view){pair.pool.id.bytes, 31});
@@ -448,7 +448,7 @@ enum found __wrap_header_chain_read(const struct header_chain *chain, const stru
 VERSION_TEST(share_whose_header_is_late_refuses_the_load_and_is_not_lost, 3)
 {
     struct pair pair;
-    struct error error = {0};
+    struct error error = {};
     pair_open(&pair, state, 1);
     struct sharechain *chain = sharechain_new(&pair.a.env, &pair.pool, pair.a.store, NULL);
     *is_header_late() = true;
@@ -576,7 +576,7 @@ UNIT_TEST(more_shares_without_their_anchor_than_a_body_holds_are_reported)
         if (i < most)
             continue;
         struct sharechain *chain = sharechain_new(&node->env, node->pool, node->store, NULL);
-        assert_true(sharechain_load(chain, &(struct error){0}));
+        assert_true(sharechain_load(chain, &(struct error){}));
         assert_int_equal(sharechain_load_found_damage(chain), i > most);
         sharechain_free(chain);
     }

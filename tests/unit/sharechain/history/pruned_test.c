@@ -179,7 +179,7 @@ UNIT_TEST(weights_of_a_window_that_is_pruned_do_not_enter_the_next_one)
     struct scene *scene = *state;
     struct link_view link;
     struct window_view window;
-    struct u256 sum = {{0}};
+    struct u256 sum = {};
     pair_grow(&scene->pair, &scene->pair.a, 300);
     uint32_t height = sharechain_root_height(scene->chain);
     do

@@ -421,7 +421,7 @@ UNIT_TEST(table_of_keys_is_complete_for_help)
         assert_true(pool_get(&pool, info.name, value, sizeof(value)));
     }
     assert_int_equal(count, 19);
-    assert_false(pool_get(&pool, "pool_id", (char[4]){0}, 4));
+    assert_false(pool_get(&pool, "pool_id", (char[4]){}, 4));
 }
 
 UNIT_TEST(refusal_names_its_cause_and_the_valid_values)

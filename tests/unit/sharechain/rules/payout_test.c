@@ -284,7 +284,7 @@ UNIT_TEST(split_equals_a_naive_reading_of_the_page)
     static struct naive naive;
     static struct payout_weight weights[PAYEES_MAX];
     struct seeded seeded = {1};
-    size_t branches[6] = {0};
+    size_t branches[6] = {};
     for (int round = 0; round < 1000; round++) {
         struct coinbase_output got[OUTPUTS_MAX];
         struct coinbase_output expected[OUTPUTS_MAX];
@@ -451,8 +451,8 @@ static void assert_expected_pay(const struct payout_weight *weights, size_t coun
                                 struct payout_spec spec, enum payout_branch branch)
 {
     enum { DRAWS = 20000, ROOT = 141 };
-    double total[32] = {0};
-    double most[32] = {0};
+    double total[32] = {};
+    double most[32] = {};
     struct coinbase_output outputs[OUTPUTS_MAX];
     struct seeded seeded = {8};
     size_t hits = 0;
@@ -513,7 +513,7 @@ static void assert_chances(const struct payout_weight weights[4], struct payout_
 {
     enum { DRAWS = 2500, TOLERANCE = 125 };
     struct seeded seeded = {9};
-    double surplus[4] = {0};
+    double surplus[4] = {};
     for (int draw = 0; draw < DRAWS; draw++) {
         spec.prev = seeded_hash(&seeded);
         struct payout_line *lines = payout_explain(&spec, weights, 4, COIN);

@@ -29,9 +29,9 @@ static struct script any_script(struct seeded *seeded)
     } forms[] = {
         {{0x76, 0xa9, 0x14}, 3, 20, {0x88, 0xac}, 2},
         {{0xa9, 0x14}, 2, 20, {0x87}, 1},
-        {{0x00, 0x14}, 2, 20, {0}, 0},
-        {{0x00, 0x20}, 2, 32, {0}, 0},
-        {{0x51, 0x20}, 2, 32, {0}, 0},
+        {{0x00, 0x14}, 2, 20, {}, 0},
+        {{0x00, 0x20}, 2, 32, {}, 0},
+        {{0x51, 0x20}, 2, 32, {}, 0},
     };
     size_t form = (size_t)seeded_below(seeded, 5);
     uint8_t bytes[SCRIPT_SIZE_MAX];
@@ -127,7 +127,7 @@ UNIT_TEST(share_cut_anywhere_or_longer_is_refused)
     struct seeded seeded = {2};
     for (int round = 0; round < 20; round++) {
         const struct pool *pool = each_encoding[round % 2];
-        uint8_t bytes[SHARE_SIZE_MAX + 1] = {0};
+        uint8_t bytes[SHARE_SIZE_MAX + 1] = {};
         struct share share = any_share(&seeded, pool);
         struct share again;
         size_t size = encode(&share, bytes);
@@ -188,7 +188,7 @@ UNIT_TEST(script_that_is_none_of_the_five_is_refused)
     struct seeded seeded = {5};
     struct share share = any_share(&seeded, &current);
     static const struct script wrong[] = {
-        {0, {0}},
+        {0, {}},
         {1, {0x6a}},
         {22, {0x52, 0x14}},
         {21, {0x00, 0x13}},
@@ -323,7 +323,7 @@ UNIT_TEST(body_that_does_not_ascend_is_refused)
 
 UNIT_TEST(ids_ascend_bytewise_not_as_numbers)
 {
-    struct hash256 ids[2] = {{{0}}, {{0}}};
+    struct hash256 ids[2] = {{}, {}};
     uint8_t bytes[100];
     struct body body;
     ids[0].bytes[31] = 2; // the larger number, the smaller string
@@ -335,7 +335,7 @@ UNIT_TEST(ids_ascend_bytewise_not_as_numbers)
 
 UNIT_TEST(empty_body_has_the_known_root)
 {
-    static const uint8_t empty[1] = {0};
+    static const uint8_t empty[1] = {};
     char hex[65];
     struct hash256 root = body_root(empty, sizeof(empty));
     hash_to_hex(&root, hex);

@@ -13,7 +13,7 @@
 static const struct chain_params segwit_chain = {.bech32_prefix = "bc"};
 static const struct pool current = {.version = POOL_VERSION_MAX, .chain = &segwit_chain};
 
-static const struct hash256 best_pow = {{0}}; // meets every target
+static const struct hash256 best_pow = {}; // meets every target
 
 struct fixture {
     struct seeded seeded;
@@ -171,7 +171,7 @@ UNIT_TEST(skeleton_cut_anywhere_or_longer_is_refused)
     for (int round = 0; round < 10; round++) {
         struct skeleton skeleton;
         struct skeleton again;
-        uint8_t bytes[BYTES_MAX + 1] = {0};
+        uint8_t bytes[BYTES_MAX + 1] = {};
         make_any(&seeded, &skeleton);
         size_t size = encode(&skeleton, bytes);
         for (size_t cut = 0; cut < size; cut++)
@@ -229,7 +229,7 @@ static size_t write_cut(struct seeded *seeded, const struct buffer *coinbase, si
     struct share_info info = any_info(seeded);
     struct header header = {.version = 1};
     uint8_t bytes[HEADER_SIZE];
-    uint8_t extranonce[COINBASE_EXTRANONCE_SIZE] = {0};
+    uint8_t extranonce[COINBASE_EXTRANONCE_SIZE] = {};
     struct buffer whole = buffer_init(COINBASE_MAX);
     struct hash256 hash = share_info_hash(&info);
     write_bytes(&whole, coinbase->data, coinbase->size - COINBASE_TAIL_SIZE);

@@ -36,7 +36,7 @@ VERSION_TEST(index_of_a_script_is_reused_only_after_its_last_use, 3)
     assert_int_equal(hold(chain, maker_script(2)), 600);
     for (uint32_t i = 0; i < 600; i++) {
         const struct script script = long_script(i);
-        assert_int_equal(script_find(chain, &script, false, &(uint32_t){0}), i != 500);
+        assert_int_equal(script_find(chain, &script, false, &(uint32_t){}), i != 500);
         assert_int_equal(script_equal(&chain->scripts[i].script, &script), i != 500);
     }
     pair_close(&pair);

@@ -150,11 +150,11 @@ UNIT_TEST(easing_by_any_number_of_blocks_equals_repeated_doubling)
         for (int64_t blocks = -2; blocks < 300; blocks++) {
             if (blocks > 5)
                 target = u256_bit_length(&target) >= 255 ? easiest : u256_add(&target, &target);
-            assert_int_equal(retarget_ease(&pool, bits, (struct level){blocks}, (struct level){0}),
+            assert_int_equal(retarget_ease(&pool, bits, (struct level){blocks}, (struct level){}),
                              target_compact(&target));
         }
         assert_int_equal(
-            retarget_ease(&pool, bits, (struct level){(INT64_C(1) << 32) + 5}, (struct level){0}),
+            retarget_ease(&pool, bits, (struct level){(INT64_C(1) << 32) + 5}, (struct level){}),
             pool.easiest_bits);
     }
 }

@@ -25,7 +25,7 @@ struct test {
 
 static struct store *open_at(const char *path)
 {
-    struct error error = {0};
+    struct error error = {};
     struct store *store = store_lmdb_open(&(struct store_lmdb_options){.path = path}, &error);
     if (store == NULL)
         fail_msg("%s", error.text);
@@ -195,7 +195,7 @@ UNIT_TEST(damaged_part_is_refused, set_up, tear_down)
 {
     struct test *test = *state;
     static const uint8_t cut[] = {0, 0, 1, 9}, no_table[] = {200, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 7},
-                         no_key[11] = {0};
+                         no_key[11] = {};
     assert_false(store_copy_apply(test->model, cut, sizeof cut));
     assert_false(store_copy_apply(test->model, no_table, sizeof no_table));
     assert_false(store_copy_apply(test->model, no_key, sizeof no_key));

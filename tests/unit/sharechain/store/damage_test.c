@@ -101,7 +101,7 @@ UNIT_TEST(checksum_is_fixed_and_covers_table_key_and_value)
 // are replaced within one commit, and long lists of free pages.
 UNIT_TEST(intact_file_is_never_reported, sample_set_up, sample_tear_down)
 {
-    static const uint8_t value[300000] = {0};
+    static const uint8_t value[300000] = {};
     struct sample *sample = *state;
     struct seeded seeded = {3};
     struct store_notice notice;
@@ -207,7 +207,7 @@ UNIT_TEST(page_number_that_leads_into_another_table_loses_nothing, sample_set_up
         sample_open(sample);
         sample_put(sample->store, 4, 6);
         for (uint8_t i = 1; i <= 2; i++) { // too large for one leaf
-            static const uint8_t value[16384] = {0};
+            static const uint8_t value[16384] = {};
             for (enum store_table table = STORE_BLOCKS; table <= STORE_WORKERS; table++) {
                 store_put(sample->store, table, (uint8_t[]){i, 0}, 2, value, PAGE * 7 / 16);
                 store_put(sample->store, table, (uint8_t[]){i, 1}, 2, value, PAGE * 7 / 16);

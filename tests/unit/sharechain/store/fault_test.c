@@ -193,7 +193,7 @@ static int tear_down(void **state)
 
 static struct store *open_with_map(const struct test_folder *folder, uint64_t map_size)
 {
-    struct error error = {0};
+    struct error error = {};
     struct store *store = store_lmdb_open(&(struct store_lmdb_options){.path = folder->path,
                                                                        .map_size_first = map_size,
                                                                        .retry_ms = 1},
@@ -419,7 +419,7 @@ UNIT_TEST(pending_bytes_are_those_of_the_puts_that_are_not_durable, set_up, tear
     uint64_t durable = 0;
     for (long nth = 20; durable < COUNT; nth += 60) {
         struct store *store = open_in(folder);
-        uint8_t value[SIZE - 4] = {0};
+        uint8_t value[SIZE - 4] = {};
         fail_writes(FAULT_ERROR, ENOSPC, nth, 1000000000);
         for (uint32_t n = 0; n < COUNT; n++)
             store_put(store, STORE_SHARES, &n, sizeof n, value, sizeof value);
@@ -454,7 +454,7 @@ UNIT_TEST(disk_that_goes_read_only_stays_readable, set_up, tear_down)
         (void)store_settle(store, 1);
     }
     // The writer reports this once it has tried to reopen the file.
-    struct error text = {0};
+    struct error text = {};
     for (unsigned i = 0; i < SETTLE_MS && strstr(text.text, "restart the machine") == NULL; i++) {
         (void)store_settle(store, 1);
         store_health_text(store, &text);
@@ -492,8 +492,8 @@ UNIT_TEST(disk_that_vanishes_leaves_the_puts_and_says_what_it_cannot_read, set_u
     assert_true(raw_get(store, STORE_META, "old", 3, &out));
     visited = 0;
     assert_true(raw_each(store, STORE_META, NULL, 0, count_entry, &visited));
-    assert_int_equal(visited, 3);                                      // and the schema
-    assert_false(store_next_notice(store, &(struct store_notice){0})); // an error is no damage
+    assert_int_equal(visited, 3);                                     // and the schema
+    assert_false(store_next_notice(store, &(struct store_notice){})); // an error is no damage
     buffer_clear(&out);
     store_close(store);
 }
@@ -532,7 +532,7 @@ UNIT_TEST(nth_failure_while_making_a_store_is_said_and_leaves_nothing_behind, se
     long nth = 0;
     for (bool has_failed = true; has_failed; nth++) {
         struct test_folder folder = test_folder_new();
-        struct error error = {0};
+        struct error error = {};
         fail_writes(FAULT_ERROR, ENOSPC, nth, 1);
         struct store *store =
             store_lmdb_open(&(struct store_lmdb_options){.path = folder.path}, &error);

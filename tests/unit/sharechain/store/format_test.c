@@ -106,7 +106,7 @@ UNIT_TEST(flipped_bits_in_both_data_versions_are_damage, sample_set_up, sample_t
 
 UNIT_TEST(only_the_library_0_9_is_accepted, sample_set_up, sample_tear_down)
 {
-    struct error error = {0};
+    struct error error = {};
     *version() = (struct version){1, 9, 0};
     assert_false(lmdb_library_check_version(&error));
     *version() = (struct version){0, 10, 0};

@@ -149,7 +149,7 @@ static void await_answers(struct disk *disk)
 
 static void open_store(struct disk *disk, unsigned silent_ms)
 {
-    struct error error = {0};
+    struct error error = {};
     const struct store_lmdb_options options = {.path = disk->folder.path,
                                                .wake = note_wake,
                                                .context = &disk->wakes,

@@ -35,7 +35,7 @@ static int tear_down(void **state)
 
 static struct store *open_at(const char *path)
 {
-    struct error error = {0};
+    struct error error = {};
     struct store *store = store_lmdb_open(&(struct store_lmdb_options){.path = path}, &error);
     if (store == NULL)
         print_error("%s\n", error.text);
@@ -51,7 +51,7 @@ static struct store *open_in(const struct test_folder *folder)
 // Opening must fail with a message that contains both texts.
 static void assert_refused(const char *path, const char *reason, const char *advice)
 {
-    struct error error = {0};
+    struct error error = {};
     struct store *store = store_lmdb_open(&(struct store_lmdb_options){.path = path}, &error);
     assert_null(store);
     if (strstr(error.text, path) == NULL || strstr(error.text, reason) == NULL ||

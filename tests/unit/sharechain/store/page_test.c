@@ -220,7 +220,7 @@ UNIT_TEST(cached_page_is_checked_against_each_claim, set_up, tear_down)
 UNIT_TEST(only_a_check_of_the_whole_file_goes_on_behind_damage, set_up, tear_down)
 {
     struct file *file = *state;
-    uint8_t marks[2] = {0};
+    uint8_t marks[2] = {};
     make_tree(file, "x", "m");
     assert_false(is_valid(file, ROOT, 3));
     assert_int_equal(file->visited, 0);
@@ -270,7 +270,7 @@ UNIT_TEST(unknown_tree_and_failed_snapshot_are_neither_read_nor_written, set_up,
 UNIT_TEST(only_pages_of_the_snapshot_are_marked_and_each_once, set_up, tear_down)
 {
     struct file *file = *state;
-    uint8_t marks[4] = {0};
+    uint8_t marks[4] = {};
     const struct lmdb_pages *pages = &file->snapshot.pages;
     assert_false(lmdb_pages_mark(pages, marks, 1, 1));
     assert_false(lmdb_pages_mark(pages, marks, pages->count + 1, 1));

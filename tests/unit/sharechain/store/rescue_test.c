@@ -331,7 +331,7 @@ UNIT_TEST(table_that_leads_to_the_leaf_of_another_is_rescued_and_not_swept, samp
           sample_tear_down)
 {
     struct sample *sample = *state;
-    struct error error = {0};
+    struct error error = {};
     struct lmdb_range range = {.table = STORE_BLOCKS};
     sample_open(sample);
     sample_put(sample->store, STORE_BLOCKS, STORE_WORKERS + 1);

@@ -28,7 +28,7 @@ static int set_up_lmdb(void **state)
     struct fixture *fixture = test_calloc(1, sizeof *fixture);
     fixture->folder = test_folder_new();
     fixture->has_folder = true;
-    struct error error = {0};
+    struct error error = {};
     fixture->store =
         store_lmdb_open(&(struct store_lmdb_options){.path = fixture->folder.path}, &error);
     if (fixture->store == NULL)

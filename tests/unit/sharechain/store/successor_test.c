@@ -27,7 +27,7 @@ static int tear_down(void **state)
 
 static struct store *try_to_open(const struct test_folder *folder, int lock)
 {
-    struct error error = {0};
+    struct error error = {};
     const struct store_lmdb_options options = {.path = folder->path, .lock = lock};
     return store_lmdb_open(&options, &error);
 }

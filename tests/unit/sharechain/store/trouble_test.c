@@ -39,7 +39,7 @@ static int set_up(void **state)
 
 static void expect_health(const struct store *store, enum store_health health, const char *words)
 {
-    struct error error = {0};
+    struct error error = {};
     while (store_health(store) != health)
         sched_yield();
     store_health_text(store, &error);
@@ -72,7 +72,7 @@ static bool has_new_file(const struct sample *sample)
 
 static struct lmdb_committer *open_committer(const struct sample *sample, int lock)
 {
-    struct error error = {0};
+    struct error error = {};
     const struct store_lmdb_options options = {.path = sample->folder.path, .lock = lock};
     struct lmdb_committer *committer = lmdb_committer_open(&options, &error);
     assert_non_null(committer);
@@ -97,7 +97,7 @@ UNIT_TEST(commit_that_hangs_is_reported_and_finishes_when_the_disk_responds, set
     enum store_health early = store_health(sample->store);
     fake_system()->skipped_us += 31 * SECOND_US;
     enum store_health health = store_health(sample->store);
-    struct error error = {0};
+    struct error error = {};
     store_health_text(sample->store, &error);
     bool is_held = store_hold(sample->store, true);
     sem_post(&fake_system()->released);
@@ -175,7 +175,7 @@ UNIT_TEST(stop_does_not_wait_for_a_hanging_disk_and_leaves_the_file_open, set_up
 UNIT_TEST(repair_says_that_it_needs_space_and_then_that_it_runs, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
-    struct error error = {0};
+    struct error error = {};
     sample_open(sample);
     break_leaf(sample);
     fake_system()->is_small = true;
@@ -905,7 +905,7 @@ UNIT_TEST(parent_that_cannot_be_opened_is_not_synced, set_up, sample_tear_down)
 {
     const struct sample *sample = *state;
     char path[TEST_PATH_SIZE];
-    struct error error = {0};
+    struct error error = {};
     struct rlimit limit;
     const struct store_lmdb_options options = {.path =
                                                    test_folder_file(&sample->folder, "new", path)};

@@ -108,7 +108,7 @@ static void commit(struct fixture *fixture)
 UNIT_TEST(reader_sees_the_last_commit_until_the_next_is_whole)
 {
     struct test_folder folder = test_folder_new();
-    struct error error = {0};
+    struct error error = {};
     struct lmdb_committer *file = lmdb_committer_open(
         &(struct store_lmdb_options){.path = folder.path, .map_size_first = 128 << 10}, &error);
     assert_non_null(file);

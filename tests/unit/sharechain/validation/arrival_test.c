@@ -200,7 +200,7 @@ static size_t waiting_bytes(const struct port_node *node)
 UNIT_TEST(large_body_without_its_link_is_kept_only_for_a_proven_chain)
 {
     struct pair pair;
-    struct hash256 ids[1000] = {{{0}}};
+    struct hash256 ids[1000] = {};
     open_with(&pair, 0);
     for (size_t i = 0; i < 1000; i++)
         ids[i] = (struct hash256){{(uint8_t)(i >> 8), (uint8_t)i}};
@@ -260,7 +260,7 @@ UNIT_TEST(headers_of_the_daemon_end_at_an_invalid_one)
 UNIT_TEST(chain_without_a_store_stores_and_prunes_nothing)
 {
     struct pair pair;
-    struct error error = {0};
+    struct error error = {};
     open_with(&pair, 0);
     struct sharechain *chain = sharechain_new(&pair.b.env, &pair.pool, NULL, NULL);
     struct made_share link = pair_make(&pair, &pair.b, MAKER_LINK);
@@ -511,7 +511,7 @@ UNIT_TEST(empty_trail_has_neither_base_nor_work)
     trail_trim(&trail, 1);
     assert_int_equal(trail.count, 0);
     assert_int_equal(trail_base(&trail, &pool), -1);
-    assert_false(trail_recent_work(&trail, (struct level){0}, &work));
+    assert_false(trail_recent_work(&trail, (struct level){}, &work));
 }
 
 static bool decodes_with(const struct pool *pool, struct share share, struct script payout,
@@ -612,13 +612,13 @@ static void assert_id_rises(void *context, const struct share_view *share)
 UNIT_TEST(loose_shares_without_records_are_listed_by_id)
 {
     struct pair pair;
-    struct error error = {0};
+    struct error error = {};
     struct listed listed = {.count = 0};
     uint64_t next;
     struct pool pool;
     port_pool(&pool);
     pool.easiest_bits = 0x20100000; // leaves room for grains on link 0
-    assert_true(pool_finish(&pool, &(struct pool_error){0}));
+    assert_true(pool_finish(&pool, &(struct pool_error){}));
     pair_open_with(&pair, &pool, 1);
     struct sharechain *chain = sharechain_new(&pair.b.env, &pair.pool, NULL, NULL);
     assert_true(sharechain_load(chain, &error));

@@ -419,7 +419,7 @@ UNIT_TEST(missing_bodies_do_not_keep_a_new_node_from_a_lost_link)
 UNIT_TEST(only_the_newest_candidates_wait_for_their_grains)
 {
     struct pair pair;
-    struct hash256 ids[64] = {{{0}}};
+    struct hash256 ids[64] = {};
     struct made_share *links = calloc(3 * YOUNG_CANDIDATES_MAX, sizeof(*links));
     open_pool(&pair);
     for (uint32_t i = 0; i < 3 * YOUNG_CANDIDATES_MAX; i++) {

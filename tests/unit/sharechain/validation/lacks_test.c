@@ -66,7 +66,7 @@ UNIT_TEST(no_source_displaces_what_another_lacks)
     struct scene scene;
     struct hash256 ids[16];
     uint32_t sources[16];
-    size_t named[6] = {0};
+    size_t named[6] = {};
     scene_open(&scene, 1);
     for (uint32_t source = 1; source <= 5; source++)
         add_invented(&scene, source, source == 3 ? 1 : 20);

@@ -133,7 +133,7 @@ UNIT_TEST(guests_wait_once_half_of_the_hashes_are_pending)
     assert_false(rig_tap(rig, submit_slow(rig, OWNER))->is_paused);
     for (size_t i = 0; i < 3; i++) {
         assert_true(rig_tap(rig, waiting)->is_paused);
-        stratum_hashed(rig->stratum, rig->hash_tokens[i], &(struct hash256){{0}}, rig->now);
+        stratum_hashed(rig->stratum, rig->hash_tokens[i], &(struct hash256){}, rig->now);
     }
     assert_int_equal(rig->hashes_wanted, 5);
     rig_free(rig);
@@ -187,7 +187,7 @@ static void count_by_side(void *context, const struct stratum_refused_device *de
 UNIT_TEST(refused_miner_of_the_owner_stays_listed)
 {
     struct rig *rig = rig_started();
-    int counts[2] = {0};
+    int counts[2] = {};
     char line[100];
     for (int i = 0; i < 40; i++) {
         rig->is_guest = i > 0;

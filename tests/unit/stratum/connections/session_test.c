@@ -365,7 +365,7 @@ UNIT_TEST(login_before_the_session_is_taken_up_decides_who_is_paid)
                  "{\"id\":1,\"method\":\"mining.authorize\",\"params\":[\"%s\"]}", addresses[i]);
         rig_send(rig, session, line);
         const struct script own = *rig_view(rig, session).payout;
-        rig->asked_payee = (struct payee){0};
+        rig->asked_payee = (struct payee){};
         snprintf(line, sizeof(line),
                  "{\"id\":2,\"method\":\"mining.subscribe\",\"params\":[\"test/1\",\"%s\"]}",
                  old.name);

@@ -369,7 +369,7 @@ UNIT_TEST(ceiling_of_a_job_stops_the_climb)
 {
     struct vardiff vardiff;
     struct vardiff_start start = start_at(8, VARDIFF_GUESS);
-    struct mono_time now = {0};
+    struct mono_time now = {};
     double wanted;
     vardiff_init(&vardiff, &start, now);
     vardiff_sent(&vardiff, 8, 8, now);
@@ -386,7 +386,7 @@ UNIT_TEST(shares_of_an_easier_job_do_not_overshoot)
 {
     struct vardiff vardiff;
     struct vardiff_start start = start_at(1, VARDIFF_GUESS);
-    struct mono_time now = {0};
+    struct mono_time now = {};
     double wanted = 0;
     vardiff_init(&vardiff, &start, now);
     for (size_t i = 0; i < 4; i++) {
@@ -409,7 +409,7 @@ UNIT_TEST(late_share_of_a_harder_job_is_no_burst)
 {
     struct vardiff vardiff;
     struct vardiff_start start = start_at(1024, VARDIFF_GUESS);
-    struct mono_time now = {0};
+    struct mono_time now = {};
     double wanted = 0;
     vardiff_init(&vardiff, &start, now);
     now.ms = 8000;

@@ -165,7 +165,7 @@ UNIT_TEST(members_of_a_group_follow_their_own_feeds)
     struct rig_feed pool;
     struct rig_v2 *v2 = rig_v2_open(rig, "test", 0);
     struct rig_v2_channel channels[3];
-    unsigned there_s[3] = {0};
+    unsigned there_s[3] = {};
     begin_split(rig, &pool, 90);
     for (size_t i = 0; i < 3; i++) {
         channels[i] = rig_v2_channel(v2, V2_OPEN_EXTENDED_CHANNEL, RIG_ADDRESS);

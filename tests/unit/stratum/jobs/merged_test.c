@@ -206,7 +206,7 @@ UNIT_TEST(password_names_the_address_of_the_auxiliary_chain)
         "doge=dogecoin:%D?amount=5",
         "doge=%D.rig",
     };
-    static const struct script none = {0};
+    static const struct script none = {};
     struct scene scene = open_scene(false);
     for (size_t i = 0; i < sizeof(passwords) / sizeof(passwords[0]); i++)
         assert_accepted(&scene, "%L.rig", passwords[i], &scene.script);
@@ -217,7 +217,7 @@ UNIT_TEST(password_names_the_address_of_the_auxiliary_chain)
 
 UNIT_TEST(user_name_may_have_both_addresses_in_either_order)
 {
-    static const struct script none = {0};
+    static const struct script none = {};
     struct scene scene = open_scene(false);
     assert_accepted(&scene, "%L,%D.rig", "x", &scene.script);
     assert_accepted(&scene, "%D,%L.rig", "x", &scene.script);
@@ -377,7 +377,7 @@ UNIT_TEST(resumed_session_of_another_auxiliary_address_begins_anew)
 
 UNIT_TEST(miner_that_has_mined_without_an_address_needs_none)
 {
-    static const struct script none = {0};
+    static const struct script none = {};
     struct scene scene = open_scene(true);
     assert_accepted(&scene, "%L", "x", &none);
     assert_int_equal(stratum_aux_miners(scene.rig->stratum, scene.rig->now).omitting, 1);

@@ -428,7 +428,7 @@ static void assert_parsed(const char *user, const char *password,
                                   {LINE_TEXT, (uint32_t)strlen(password), password, false}};
     login_fields_parse(&values[0], &values[1],
                        (struct login_chains){.aux = aux_chain_by_name("dogecoin")},
-                       (struct login_cuts){0}, &read);
+                       (struct login_cuts){}, &read);
     const struct miner_options *options = &read.options;
     if (read.fault != LOGIN_FIELDS_OK || strcmp(read.name.text, name) != 0 ||
         options->fixed != wanted->fixed || options->start != wanted->start ||
@@ -444,7 +444,7 @@ static void try_random_options(struct random *random)
     struct miner_options options = {.fixed = 0};
     char user[TEXT_SIZE] = "", password[TEXT_SIZE] = "", canonical[MINER_OPTIONS_TEXT_SIZE] = "";
     struct buffer fields[2];
-    size_t order[7] = {0};
+    size_t order[7] = {};
     fields[0] = buffer_init_fixed(user, sizeof(user) - 1);
     fields[1] = buffer_init_fixed(password, sizeof(password) - 1);
     bool has_worker = random_chance(random, 500), has_proxy = random_chance(random, 500);

@@ -55,7 +55,7 @@ static void pick_last(void *context, const struct stratum_session_line *session)
 
 static struct channel_id last_channel(const struct rig *rig)
 {
-    struct channel_id last = {0};
+    struct channel_id last = {};
     stratum_each_line(rig->stratum, rig->now, pick_last, &last);
     return last;
 }
@@ -483,7 +483,7 @@ UNIT_TEST(closed_channel_keeps_its_share_and_its_place)
                                           .version = scene.first.job.new_job.version}};
     struct v2_message close = {.type = V2_CLOSE_CHANNEL,
                                .channel_reason.channel_id = scene.first.id};
-    const struct hash256 hash = {{0}};
+    const struct hash256 hash = {};
     rig_v2_send(scene.v2, &share);
     assert_int_equal(rig_totals(rig).hashes_pending, 1);
     rig_v2_send(scene.v2, &close);

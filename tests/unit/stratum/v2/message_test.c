@@ -191,7 +191,7 @@ UNIT_TEST(unknown_types_and_extensions_are_reported)
 
 UNIT_TEST(long_values_and_full_buffers_fail)
 {
-    static const char text[256] = {0};
+    static const char text[256] = {};
     struct v2_frame frame;
     struct v2_message message = {.type = V2_SUBMIT_ERROR,
                                  .submit_error = {.error_code = {text, sizeof text}}};

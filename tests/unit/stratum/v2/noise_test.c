@@ -170,7 +170,7 @@ UNIT_TEST(invalid_secret_gives_no_key)
     uint64_t seed = 4;
     struct env env = {.random = seeded_random, .context = &seed};
     struct v2_key key;
-    assert_false(v2_key_from_secret(&key, (uint8_t[CURVE_SECRET_SIZE]){0}, &env));
+    assert_false(v2_key_from_secret(&key, (uint8_t[CURVE_SECRET_SIZE]){}, &env));
     assert_true(v2_key_from_secret(&key, (uint8_t[CURVE_SECRET_SIZE]){1}, &env));
 }
 
@@ -216,7 +216,7 @@ UNIT_TEST(certificate_is_valid_for_a_month_and_renewed_daily)
     assert_true(v2_certificate_is_due(&certificate, seconds(SIGNED_AT + 86400)));
     assert_false(v2_certificate_is_due(&certificate, seconds(SIGNED_AT - 86400)));
     assert_true(v2_certificate_is_due(&certificate, seconds(SIGNED_AT - 86401)));
-    assert_false(v2_certificate_sign(&certificate, (uint8_t[CURVE_SECRET_SIZE]){0}, &key,
+    assert_false(v2_certificate_sign(&certificate, (uint8_t[CURVE_SECRET_SIZE]){}, &key,
                                      seconds(SIGNED_AT), &env));
 }
 

@@ -402,7 +402,7 @@ UNIT_TEST(late_handshake_is_not_the_clients_delay)
 {
     struct rig *rig = rig_calm();
     const uint8_t hello[V2_NOISE_HELLO_SIZE] = {0x81};
-    const uint8_t answer[V2_NOISE_ANSWER_SIZE] = {0};
+    const uint8_t answer[V2_NOISE_ANSWER_SIZE] = {};
     rig->are_handshakes_late = true;
     uint64_t session = rig_connect(rig, "192.0.2.1");
     uint64_t lost = rig_connect(rig, "192.0.2.1");

@@ -59,7 +59,7 @@ static enum options_result parse(struct filled *filled, struct error *error, con
     int argc = 1;
     for (int i = 0; i < 3 && given[i] != NULL; i++)
         strncpy(copies[argc++], given[i], sizeof copies[0] - 1);
-    *filled = (struct filled){0};
+    *filled = (struct filled){};
     error_clear(error);
     return options_parse(&set, argc, argv, filled, error);
 }
@@ -135,7 +135,7 @@ UNIT_TEST(choice_must_be_a_whole_word)
 
 UNIT_TEST(lists_keep_their_order_up_to_their_limit)
 {
-    struct filled filled = {0};
+    struct filled filled = {};
     struct error error;
     char program[] = "tool";
     char item[] = "--url=a";
@@ -145,7 +145,7 @@ UNIT_TEST(lists_keep_their_order_up_to_their_limit)
         argv[i] = item;
     assert_int_equal(options_parse(&set, OPTION_LIST_MAX + 1, argv, &filled, &error), OPTIONS_OK);
     assert_int_equal(filled.urls.count, OPTION_LIST_MAX);
-    filled = (struct filled){0};
+    filled = (struct filled){};
     assert_int_equal(options_parse(&set, OPTION_LIST_MAX + 2, argv, &filled, &error), OPTIONS_BAD);
     assert_int_equal(parse(&filled, &error, "--url=a", "--url", "b"), OPTIONS_OK);
     assert_string_equal(filled.urls.items[0], "a");

@@ -137,7 +137,7 @@ UNIT_TEST(truncated_or_longer_blocks_are_undecodable)
     set_up(&f, &spec);
     aux_make(&spec, &block);
     for (size_t size = 0; size <= block.size + 1; size++) {
-        uint8_t bytes[2000] = {0};
+        uint8_t bytes[2000] = {};
         assert_true(size <= sizeof bytes);
         memcpy(bytes, block.data, size < block.size ? size : block.size);
         enum block_verdict verdict = chain_accept(f.daemon->chain, bytes, size, f.now.wall);

@@ -145,7 +145,7 @@ static void commitment_of(const struct block_spec *spec, struct hash256 *commitm
 
 static void write_script_sig(const struct block_spec *spec, struct buffer *out)
 {
-    uint8_t script[300] = {0};
+    uint8_t script[300] = {};
     size_t size = coinbase_height_push(spec->script_height, script);
     memcpy(script + size, &spec->extra, sizeof spec->extra);
     size += sizeof spec->extra + spec->script_padding;

@@ -22,7 +22,7 @@ struct fixture {
 
 static void open_daemon(struct fixture *f)
 {
-    struct error error = {0};
+    struct error error = {};
     f->daemon = daemon_new(&f->env, &f->options, f->now, &error);
     assert_string_equal(error.text, "");
     assert_non_null(f->daemon);
@@ -30,7 +30,7 @@ static void open_daemon(struct fixture *f)
 
 static void set_up(struct fixture *f, bool is_on_disk)
 {
-    *f = (struct fixture){0};
+    *f = (struct fixture){};
     test_chain_open(&f->test);
     f->env = f->test.env;
     f->env.log = log_new_silent();

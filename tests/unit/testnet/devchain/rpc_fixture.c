@@ -10,7 +10,7 @@
 static void set_up(struct rpc_fixture *f, const struct daemon_options *options)
 {
     struct error error;
-    *f = (struct rpc_fixture){0};
+    *f = (struct rpc_fixture){};
     test_chain_open(&f->test);
     f->env = f->test.env;
     f->env.log = test_log_new(&f->warnings, LOG_WARN);

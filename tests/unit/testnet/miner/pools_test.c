@@ -5,7 +5,7 @@
 
 static struct pools three(void)
 {
-    struct pools pools = {0};
+    struct pools pools = {};
     assert_null(pools_add(&pools, "a:1", false));
     assert_null(pools_add(&pools, "b:2", false));
     assert_null(pools_add(&pools, "c:3", false));
@@ -26,7 +26,7 @@ UNIT_TEST(urls_are_host_and_port)
                                       "host:0",   "host:65536", "host:3333x",   "host:-1",
                                       "::1:3333", "[::1]",      "http://h:80/", "ho st:1",
                                       "u@h:1",    "[]:1",       "host: 1",      "host:999999"};
-    struct pools pools = {0};
+    struct pools pools = {};
     for (size_t i = 0; i < sizeof good / sizeof good[0]; i++) {
         assert_null(pools_add(&pools, good[i].url, false));
         assert_string_equal(pools.list[i].host, good[i].host);
@@ -52,7 +52,7 @@ UNIT_TEST(scheme_selects_the_version)
                                    "9axyEG5bASfivgHzqZTvGPnforoki8Z1qXvSAe6CbAK3wFAVETn";
     static const char with_typing_error[] = "stratum2+tcp://pool.example:3333/"
                                             "9axyEG5bASfivgHzqZTvGPnforoki8Z1qXvSAe6CbAK3wFAVETm";
-    struct pools pools = {0};
+    struct pools pools = {};
     assert_null(pools_add(&pools, with_key, false));
     assert_true(pools.list[0].is_v2 && pools.list[0].has_authority);
     assert_string_equal(pools.list[0].host, "pool.example");

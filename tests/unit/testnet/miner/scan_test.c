@@ -19,7 +19,7 @@ static const char genesis_scrypt[] =
 
 static struct scan_work work_of(const char *hex, uint32_t bits)
 {
-    struct scan_work work = {0};
+    struct scan_work work = {};
     assert_true(hex_decode(hex, strlen(hex), work.header, HEADER_SIZE));
     assert_true(target_expand(bits, &work.target));
     memset(work.header + 76, 0xee, 4); // the nonce is not ours to know

@@ -7,7 +7,7 @@
 
 UNIT_TEST(reasons_are_counted_by_their_text)
 {
-    struct stats stats = {0};
+    struct stats stats = {};
     stats_reject(&stats, "23 low difficulty");
     stats_reject(&stats, "21 stale");
     stats_reject(&stats, "23 low difficulty");
@@ -19,7 +19,7 @@ UNIT_TEST(reasons_are_counted_by_their_text)
 
 UNIT_TEST(endless_reasons_take_no_more_room)
 {
-    struct stats stats = {0};
+    struct stats stats = {};
     for (int i = 0; i < 1000; i++) {
         char reason[32];
         snprintf(reason, sizeof reason, "reason %d", i);
@@ -36,7 +36,7 @@ UNIT_TEST(endless_reasons_take_no_more_room)
 
 UNIT_TEST(reasons_are_made_printable_and_cut)
 {
-    struct stats stats = {0};
+    struct stats stats = {};
     char endless[1000];
     memset(endless, 'x', sizeof endless - 1);
     endless[sizeof endless - 1] = '\0';
@@ -48,7 +48,7 @@ UNIT_TEST(reasons_are_made_printable_and_cut)
 
 UNIT_TEST(latencies_are_bounded_from_above)
 {
-    struct stats stats = {0};
+    struct stats stats = {};
     assert_true(stats_latency_ms(&stats, 0.5) <= 0);
     for (int i = 0; i < 98; i++)
         stats_answer(&stats, 900);

@@ -135,7 +135,7 @@ static struct scene begin_planted(struct world *world)
 {
     struct scene scene = scene_prepare_merged(world);
     snprintf(scene.pool.name, sizeof(scene.pool.name), "zqclub");
-    assert_true(pool_finish(&scene.pool, &(struct pool_error){0}));
+    assert_true(pool_finish(&scene.pool, &(struct pool_error){}));
     scene.node = scene_add_node(&scene, "zqhost");
     for (size_t i = 0; i < COUNT(planted); i++)
         shoal_configure(scene.node, "%s", planted[i]);

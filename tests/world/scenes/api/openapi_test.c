@@ -364,7 +364,7 @@ WORLD_TEST(each_kind_of_event_is_as_described)
     for (EACH(event, stream_events(stream, "aux_block")))
         assert_string_equal(text_at(event, "id"), coin_daemon_tip(tour.scene.aux_daemon).id);
     struct client_task flood = rig_take(tour.scene.rig, 20); // It may find further blocks.
-    struct scan_hits hits = {0};
+    struct scan_hits hits = {};
     rig_hash(tour.scene.rig, &flood, &hits);
     world_advance(world, SECOND);
     rig_disconnect(tour.scene.rig);

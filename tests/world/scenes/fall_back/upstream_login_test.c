@@ -40,7 +40,7 @@ static struct rig *connect_rig(struct shoal *node, struct rig_options options)
 
 static struct rig *connect_plain(const struct stage *stage)
 {
-    return connect_rig(stage->node, (struct rig_options){0});
+    return connect_rig(stage->node, (struct rig_options){});
 }
 
 // They all arrive at once, each with an address of its own.

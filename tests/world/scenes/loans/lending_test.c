@@ -212,7 +212,7 @@ WORLD_TEST(template_is_not_lent_while_the_daemon_refuses_its_blocks)
                                  (struct proposal_script){.count = 100, .text = "bad-txns"});
     struct shoal *borrower = join_stopped_lender(&scene, "self_check.state");
     assert_no_work(borrower);
-    coin_daemon_script_proposals(scene.daemon, (struct proposal_script){0});
+    coin_daemon_script_proposals(scene.daemon, (struct proposal_script){});
     world_until(world, loans_is_current(&scene, borrower), 3 * MINUTE);
 }
 
@@ -237,7 +237,7 @@ WORLD_TEST(auxiliary_template_is_not_lent_while_the_daemon_refuses_its_blocks)
     struct json_value status = shoal_ask(borrower, "status");
     assert_string_equal(text_at(status, "borrowing.state"), "active");
     assert_string_equal(text_at(status, "aux_borrowing.state"), "seeking");
-    coin_daemon_script_proposals(scene.aux_daemon, (struct proposal_script){0});
+    coin_daemon_script_proposals(scene.aux_daemon, (struct proposal_script){});
     world_until(world, loans_is_current(&scene, borrower), 3 * MINUTE);
 }
 

@@ -19,7 +19,7 @@
 
 struct mainnet_block mainnet_header_read(struct reader *reader)
 {
-    struct mainnet_block block = {0};
+    struct mainnet_block block = {};
     read_bytes(reader, block.header, sizeof(block.header));
     struct reader fields = reader_init(block.header, sizeof(block.header));
     block.version = read_u32(&fields);
@@ -91,7 +91,7 @@ static void write_coinbase(struct buffer *out, int64_t height)
 {
     write_u32(out, 1);
     write_varint(out, 1);
-    write_bytes(out, &(struct hash256){0}, sizeof(struct hash256));
+    write_bytes(out, &(struct hash256){}, sizeof(struct hash256));
     write_u32(out, UINT32_MAX);
     write_varint(out, 4);
     mainnet_write_height(out, height);
@@ -158,7 +158,7 @@ bool mainnet_has_segwit(const struct mainnet_chain *chain)
 
 uint32_t mainnet_median_time(const struct mainnet_chain *chain)
 {
-    uint32_t sorted[MEDIAN_BLOCKS] = {0};
+    uint32_t sorted[MEDIAN_BLOCKS] = {};
     size_t count = chain->count < MEDIAN_BLOCKS ? chain->count : MEDIAN_BLOCKS;
     for (size_t i = 0; i < count; i++) {
         uint32_t time = chain->blocks[chain->count - count + i]->time;

@@ -68,7 +68,7 @@ void mainnet_mempool_clear(struct mainnet_mempool *mempool)
 {
     buffer_clear(&mempool->bytes);
     free(mempool->txs);
-    *mempool = (struct mainnet_mempool){0};
+    *mempool = (struct mainnet_mempool){};
 }
 
 uint64_t mainnet_fee(const struct mainnet_tx *tx)

@@ -149,7 +149,7 @@ static int receive_block(struct mainnet_state *state, struct json_value call, in
         state->last = mainnet_judge(&state->chain, &state->mempool, block, now);
         assert_true(state->last.has_work);
         mainnet_chain_append(&state->chain, header)->bytes = bytes;
-        bytes = (struct buffer){0};
+        bytes = (struct buffer){};
         mainnet_mempool_renew(&state->mempool, &state->chain, state->block_size);
     }
     buffer_clear(&bytes);
@@ -196,7 +196,7 @@ static int get_network_info(const struct mainnet_state *state, struct json_write
 static int get_hash(const struct mainnet_chain *chain, int64_t height, struct json_writer *out)
 {
     const struct mainnet_coin *coin = chain->coin;
-    struct hash256 id = {0};
+    struct hash256 id = {};
     if (height > mainnet_tip(chain)->height)
         return BAD_PARAMETER;
     memcpy(&id, &height, sizeof(height)); // any other old block has a made-up id

@@ -104,7 +104,7 @@ WORLD_TEST_V1(limit_of_connections_lasts_until_a_miner_gives_up, ONLY_V1)
 {
     struct scene scene;
     struct lasting lasting = begin(world, &scene, "stratum-connections = 1");
-    struct pair pair = {scene.rig, add_device(&scene, (struct rig_options){0}), false};
+    struct pair pair = {scene.rig, add_device(&scene, (struct rig_options){}), false};
     lasting.step = connect_both;
     lasting.context = &pair;
     lasting_keep("miners_refused", &lasting);
@@ -118,7 +118,7 @@ WORLD_TEST_V1(lack_of_descriptors_is_reported_as_a_limit, ONLY_V1)
 {
     struct scene scene;
     struct lasting lasting = begin(world, &scene, "");
-    struct rig *rig = add_device(&scene, (struct rig_options){0});
+    struct rig *rig = add_device(&scene, (struct rig_options){});
     rig_disconnect(rig);
     shoal_exhaust(scene.node, RESOURCE_MINER_SOCKETS);
     for (int i = 0; i < 12; i++) {
@@ -151,7 +151,7 @@ WORLD_TEST_V1(full_list_lasts_while_an_unlisted_worker_mines, ONLY_V1)
     addresses_max = 1;
     world_at_end(world, restore_book, NULL);
     struct lasting lasting = begin(world, &scene, "");
-    struct pair pair = {scene.rig, add_device(&scene, (struct rig_options){0}), true};
+    struct pair pair = {scene.rig, add_device(&scene, (struct rig_options){}), true};
     lasting.step = connect_both;
     lasting.context = &pair;
     lasting.step_ms = 3 * MINUTE;
@@ -187,7 +187,7 @@ WORLD_TEST_V1(invalid_shares_last_until_the_miner_gives_up, ONLY_V1)
 {
     struct scene scene;
     struct lasting lasting = begin(world, &scene, "");
-    lasting.context = lasting.rig = add_device(&scene, (struct rig_options){0});
+    lasting.context = lasting.rig = add_device(&scene, (struct rig_options){});
     lasting.step = send_invalid_share;
     lasting_keep("invalid_shares", &lasting);
     outlast_outage(&scene, &lasting);
@@ -199,7 +199,7 @@ WORLD_TEST_V1(invalid_shares_of_a_slow_miner_last_until_it_has_sent_enough_again
 {
     struct scene scene;
     struct lasting lasting = begin(world, &scene, "");
-    lasting.context = lasting.rig = add_device(&scene, (struct rig_options){0});
+    lasting.context = lasting.rig = add_device(&scene, (struct rig_options){});
     lasting.step = send_invalid_share;
     lasting.step_ms = 2 * MINUTE;
     lasting.span_ms = 20 * MINUTE;

@@ -145,7 +145,7 @@ static bool note_record(void *context, struct bytes_view key, struct bytes_view 
 
 static struct store *open_store(struct story *story, struct shoal *node, int lock)
 {
-    struct error error = {0};
+    struct error error = {};
     const struct store_lmdb_options options = {
         .path = world_text(story->world, "%s/chain", shoal_data(node)), .lock = lock};
     struct store *store = store_lmdb_open(&options, &error);
@@ -156,11 +156,11 @@ static struct store *open_store(struct story *story, struct shoal *node, int loc
 // Which share stands for a slot is drawn, and the two runs use their random numbers differently.
 static bool note_credit_watch(void *context, struct bytes_view key, struct bytes_view value)
 {
-    struct credit_watch watch = {0};
+    struct credit_watch watch = {};
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     assert_true(credit_watch_fields(&codec, &watch));
     for (size_t i = 0; i < CREDIT_SAMPLES_MAX; i++)
-        watch.sets[CREDIT_OWNER].samples[i].id = (struct hash256){{0}};
+        watch.sets[CREDIT_OWNER].samples[i].id = (struct hash256){};
     struct buffer out = buffer_init(SIZE_MAX);
     codec = codec_writer(CODEC_PACKED, &out);
     credit_watch_fields(&codec, &watch);

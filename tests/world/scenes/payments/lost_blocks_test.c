@@ -559,7 +559,7 @@ WORLD_TEST(races_of_a_chain_with_cheap_blocks_raise_no_alarm)
     struct rig *rigs[] = {scene.rig, rig_start(second.node, "ben")};
     const char *saved = world_text(world, "%s/saved", world_folder(world));
     for (int i = 0; i < 20; i++) {
-        struct scan_hits hits = {0};
+        struct scan_hits hits = {};
         const struct client_task task = rig_take(rigs[i % 2], 64);
         rig_hash(rigs[i % 2], &task, &hits);
         if (i == 9) // its newest blocks are still under way

@@ -143,7 +143,7 @@ static void assert_near(const struct machine *machine, double hashrate, double t
 
 static void assert_all_mine(const struct hall *hall, int64_t ms, double tolerance)
 {
-    double before[MACHINES_MAX] = {0};
+    double before[MACHINES_MAX] = {};
     for (size_t i = 0; i < hall->count; i++)
         before[i] = rig_stats(hall->machines[i].rig)->accepted_work;
     run(hall, ms);

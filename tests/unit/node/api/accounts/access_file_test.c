@@ -32,7 +32,7 @@ static struct buffer make_file(size_t accounts, size_t tokens)
 // Replaces the first `old` in the file. The text of the error is empty if the file is valid.
 static struct error decode(struct buffer file, const char *old, const char *fresh)
 {
-    struct error error = {0};
+    struct error error = {};
     struct access_book *book = calloc(1, sizeof *book);
     const char *at = strstr((const char *)file.data, old);
     assert_non_null(at);
@@ -97,7 +97,7 @@ UNIT_TEST(accounts_and_tokens_are_arrays_of_bounded_size)
     assert_non_null(strstr(decode(make_file(0, ACCESS_TOKENS_MAX + 1), "", "").text, "more than"));
     assert_non_null(strstr(decode(make_file(0, 1), "[]", "0").text, "exactly"));
     assert_non_null(strstr(decode(make_file(1, 0), "[]", "0").text, "exactly"));
-    struct error error = {0};
+    struct error error = {};
     assert_false(access_book_decode("file", &(struct buffer){.failed = true}, NULL, &error));
     assert_non_null(strstr(error.text, "larger than"));
 }

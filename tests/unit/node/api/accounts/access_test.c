@@ -384,7 +384,7 @@ UNIT_TEST(session_ends_when_it_is_not_used_and_at_its_age, access_fixture_open,
     access_fixture_pass(fixture, ACCESS_SESSION_IDLE_S);
     assert_false(access_is_current(fixture->access, &who, fixture->now));
     assert_nobody(fixture, session.id);
-    assert_true(access_is_current(fixture->access, &(struct api_identity){0}, fixture->now));
+    assert_true(access_is_current(fixture->access, &(struct api_identity){}, fixture->now));
     enter(fixture, &session);
     for (int64_t i = 0; i < ACCESS_SESSION_MAX_S / 1000; i++) {
         access_fixture_pass(fixture, 1000);

@@ -20,7 +20,7 @@ static int tear_down(void **state)
 
 static struct now at(int64_t seconds)
 {
-    return (struct now){.mono = {1000000 + seconds * 1000}, .wall = {0}};
+    return (struct now){.mono = {1000000 + seconds * 1000}, .wall = {}};
 }
 
 // Wrong so often, each from an address of its own.

@@ -333,7 +333,7 @@ UNIT_TEST(reload_changes_the_daemons_and_keeps_those_left_for_blocks, set_up, te
     assert_int_equal(node->mining.coins[COIN_OWN].daemons.left_count, 1);
     assert_true(node->mining.coins[COIN_OWN].daemons.left[0].backend == old);
     const struct hash256 id = {.bytes = {1}};
-    const uint8_t block[HEADER_SIZE + 1] = {0};
+    const uint8_t block[HEADER_SIZE + 1] = {};
     daemons_submit_block(&node->mining.coins[COIN_OWN].daemons, &id, block, sizeof(block));
     backend_get_view(old, &view);
     assert_int_equal(view.submissions_count, 1);

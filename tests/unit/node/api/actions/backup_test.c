@@ -36,7 +36,7 @@ struct test {
 static int set_up(void **state)
 {
     struct test *test = calloc(1, sizeof(*test));
-    uint8_t record[RECORD_SIZE] = {0};
+    uint8_t record[RECORD_SIZE] = {};
     struct error error;
     assert_non_null(test);
     node_fixture_open(&test->fixture);
@@ -213,7 +213,7 @@ UNIT_TEST(backup_has_what_the_node_saves_only_now_and_then, set_up, tear_down)
     struct mining *mining = test->fixture.node.actions.mining;
     struct store *store = test->fixture.node.store;
     struct efficiency_book *book = &mining->books->efficiency;
-    efficiency_open(book, store, (struct now){{0}, {0}});
+    efficiency_open(book, store, (struct now){{}, {}});
     efficiency_add_forwarded(&book->coins[COIN_OWN], 1, 1, true);
     assert_int_equal(record_any(store, RECORD_EFFICIENCY, RECORD_NO_KEY), FOUND_NO);
     json_free(ask(test, "backup/begin", 1));

@@ -151,7 +151,7 @@ UNIT_TEST(share_is_told_as_its_bytes_say, node_fixture_set_up, node_fixture_tear
 {
     struct node_fixture *fixture = *state;
     struct share share;
-    struct hash256 pow, id = {{0}};
+    struct hash256 pow, id = {};
     char hex[65], request[160];
     struct answer answer;
     node_fixture_grow(fixture, 30, 7);

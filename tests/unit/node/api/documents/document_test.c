@@ -78,7 +78,7 @@ UNIT_TEST(document_beyond_the_cap_is_an_error, node_fixture_set_up, node_fixture
     struct buffer out = buffer_init(200);
     assert_int_not_equal(control_documents_answer(idle_node_sources(&fixture->node), request,
                                                   sizeof(request) - 1,
-                                                  &(struct document_progress){0}, &out),
+                                                  &(struct document_progress){}, &out),
                          FOUND_LATER);
     assert_false(out.failed);
     assert_memory_equal(out.data, "{\"error\":", 9);
@@ -100,7 +100,7 @@ static void add_weight(void *context, const struct script *, const struct u256 *
 static void assert_link_is(struct node_fixture *fixture, struct json_value link, uint32_t height)
 {
     struct link_view view;
-    struct sum told = {0}, known = {0};
+    struct sum told = {}, known = {};
     char id[65];
     assert_true(sharechain_link_at(fixture->node.sharechain, height, &view));
     assert_int_equal(get_u64(link, "height"), height);
@@ -131,7 +131,7 @@ UNIT_TEST(clock_that_was_set_does_not_change_for_how_long_a_node_runs, node_fixt
 {
     struct node_fixture *fixture = *state;
     struct now now = net_loop_now(fixture->node.loop);
-    fixture->node.core.started = (struct now){{now.mono.ms - 90000}, {0}};
+    fixture->node.core.started = (struct now){{now.mono.ms - 90000}, {}};
     struct answer answer;
     ask(&fixture->node, &answer, "{\"command\":\"status\"}");
     assert_in_range(get_u64(answer.root, "uptime_s"), 90, 100);

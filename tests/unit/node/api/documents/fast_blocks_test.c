@@ -95,7 +95,7 @@ UNIT_TEST(payment_of_an_earlier_coin_has_the_depth_of_its_time, node_fixture_set
 static int64_t reported_up_to(struct node_fixture *fixture, int64_t tip, int64_t mark)
 {
     set_tip(fixture, tip);
-    return view_each_new_payment(fixture->node.view, COIN_OWN, mark, &(struct view_news_reader){0});
+    return view_each_new_payment(fixture->node.view, COIN_OWN, mark, &(struct view_news_reader){});
 }
 
 UNIT_TEST(payment_is_reported_after_an_hour, node_fixture_set_up_fast, node_fixture_tear_down)
@@ -185,7 +185,7 @@ UNIT_TEST(headers_overrule_an_absent_daemon_after_two_levels, node_fixture_set_u
     ledger_set_tip(ledger, COIN_OWN, NULL);
     for (int64_t lead = 19; lead <= 20; lead++) {
         reach(fixture, block->height + lead);
-        ledger_find_losses(ledger, COIN_OWN, &(struct ledger_sight){0},
+        ledger_find_losses(ledger, COIN_OWN, &(struct ledger_sight){},
                            view_now(fixture->node.view));
         assert_int_equal(block_is_lost(block), lead == 20);
     }

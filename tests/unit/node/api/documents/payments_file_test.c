@@ -44,7 +44,7 @@ static bool read_page(struct node_fixture *fixture, struct reading *reading)
     struct json_value rows = json_get(answer.root, "payments");
     assert_true(json_is_array(rows) && json_size(rows) <= PAYMENT_WALK_PAGE_MAX);
     for (struct json_value v = json_first(rows); json_exists(v); v = json_next(v)) {
-        struct payment_csv_row row = {0};
+        struct payment_csv_row row = {};
         row_from_json(&payment_csv_row_schema, v, &row);
         payment_csv_add(&reading->file, &row);
     }

@@ -57,7 +57,7 @@ static struct payment_list read_payments(struct node_fixture *fixture, uint32_t 
 static struct made_share find_block_without_share(struct node_fixture *fixture)
 {
     struct sharechain *chain = fixture->node.sharechain;
-    struct made_share made = {0};
+    struct made_share made = {};
     enum verdict verdict = VERDICT_INVALID;
     for (uint64_t salt = 1000; verdict != VERDICT_VALID; salt++) {
         made_share_clear(&made);

@@ -109,7 +109,7 @@ UNIT_TEST(note_warns_of_an_auxiliary_address_from_before_the_upgrade, node_fixtu
     assert_int_equal(count_notes(fixture, "2099"), 0);
     payments_add_pair(store, &(struct payee){maker_script(2), former.script});
     ledger_set_tip(fixture->node.books.ledger, COIN_AUX, &(struct chain_query_tip){.id = {{1}}});
-    ledger_questions(fixture->node.books.ledger, COIN_AUX, &(struct chain_query_question){0}, 1);
+    ledger_questions(fixture->node.books.ledger, COIN_AUX, &(struct chain_query_question){}, 1);
     node_fixture_read_shares(fixture);
     assert_int_equal(count_notes(fixture, "2020"), 0);
 }

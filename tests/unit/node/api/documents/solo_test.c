@@ -180,7 +180,7 @@ UNIT_TEST(solo_block_is_told_when_it_is_found_and_when_it_is_deep, set_up, node_
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
-    struct told found = {0}, paid = {0};
+    struct told found = {}, paid = {};
     const struct ledger_block *block = find_solo_block(fixture);
     int64_t height = block->height;
     view_each_new_block(node->view, COIN_OWN, 0, note_payment, &found);

@@ -31,7 +31,7 @@ static void add(struct work_days *days, uint32_t script, const char *worker, dou
 
 static double read_shares(struct work_days *days, uint32_t script, int64_t day, const char *worker)
 {
-    struct work_list list = {0};
+    struct work_list list = {};
     struct script payout = maker_script(script);
     double shares = 0;
     assert_int_not_equal(work_days_read(days, &payout, day, &list), FOUND_LATER);
@@ -104,7 +104,7 @@ UNIT_TEST(workers_that_begin_in_any_order_have_one_row_each, node_fixture_set_up
     enum { WORKERS = 3000 };
     struct node_fixture *fixture = *state;
     struct work_days *days = work_days_new(&fixture->node.env, fixture->node.store);
-    struct work_list list = {0};
+    struct work_list list = {};
     struct script payout = maker_script(1);
     for (int64_t day = 20000; day < 20002; day++) {
         add_site(days, 1, WORKERS / 2, time_of(day, 0));
@@ -380,7 +380,7 @@ static void assert_last_shares_are_paid(struct node_fixture *fixture,
     const int64_t sum = 1000000007;
     struct answer answer;
     char more[200], name[8], amount[32];
-    double parts[PPLNS_WORKERS] = {0};
+    double parts[PPLNS_WORKERS] = {};
     int64_t paid = 0;
     count_last(work, last, parts);
     snprintf(more, sizeof(more),
@@ -406,7 +406,7 @@ UNIT_TEST(pplns_pays_the_last_shares_and_no_older_ones, node_fixture_set_up, nod
     static const char *const names[PPLNS_WORKERS] = {"a", "b", "c"};
     struct node_fixture *fixture = *state;
     int64_t today = wall_seconds(net_loop_now(fixture->node.loop).wall) / DAY_S;
-    uint32_t work[PPLNS_DAYS][PPLNS_WORKERS] = {{0}};
+    uint32_t work[PPLNS_DAYS][PPLNS_WORKERS] = {};
     uint64_t seed = 1;
     for (int round = 0; round < 40; round++) {
         for (int day = PPLNS_DAYS - 1; day >= 0; day--) {
@@ -429,7 +429,7 @@ UNIT_TEST(pplns_does_not_count_the_days_before_a_day_without_work, node_fixture_
 {
     struct node_fixture *fixture = *state;
     int64_t today = wall_seconds(net_loop_now(fixture->node.loop).wall) / DAY_S;
-    uint32_t work[PPLNS_DAYS][PPLNS_WORKERS] = {{100}, {0}, {0, 1000}};
+    uint32_t work[PPLNS_DAYS][PPLNS_WORKERS] = {{100}, {}, {0, 1000}};
     add(fixture->node.books.work_days, 1, "b", 1000, time_of(today - 2, 0));
     add(fixture->node.books.work_days, 1, "a", 100, time_of(today, 0));
     assert_last_shares_are_paid(fixture, work, 7);

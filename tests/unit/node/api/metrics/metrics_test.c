@@ -316,7 +316,7 @@ static void tell_share(struct test *test, struct peers *peers)
 UNIT_TEST(share_is_measured_to_the_first_and_the_last_peer, set_up, tear_down)
 {
     struct test *test = *state;
-    struct peers peers = {0};
+    struct peers peers = {};
     stopwatch_stream_written(test->watch, &peers.owed[0]); // something else, before
     tell_share(test, &peers);
     for (size_t i = 0; i < PEERS; i++) {
@@ -333,7 +333,7 @@ UNIT_TEST(share_is_measured_to_the_first_and_the_last_peer, set_up, tear_down)
 UNIT_TEST(shares_overtake_each_other_in_one_write, set_up, tear_down)
 {
     struct test *test = *state;
-    struct peers peers = {0};
+    struct peers peers = {};
     tell_share(test, &peers);
     pass(MS);
     stopwatch_stream_written(test->watch, &peers.owed[0]);
@@ -349,7 +349,7 @@ UNIT_TEST(shares_overtake_each_other_in_one_write, set_up, tear_down)
 UNIT_TEST(peer_that_goes_is_not_waited_for, set_up, tear_down)
 {
     struct test *test = *state;
-    struct peers peers = {0};
+    struct peers peers = {};
     tell_share(test, &peers);
     pass(MS);
     stopwatch_stream_gone(test->watch, &peers.owed[1]);
@@ -368,7 +368,7 @@ UNIT_TEST(peer_that_goes_is_not_waited_for, set_up, tear_down)
 UNIT_TEST(shares_that_nobody_takes_do_not_pile_up, set_up, tear_down)
 {
     struct test *test = *state;
-    struct peers peers = {0};
+    struct peers peers = {};
     for (size_t i = 0; i < 100; i++)
         tell_share(test, &peers);
     for (size_t i = 0; i < PEERS; i++)

@@ -91,7 +91,7 @@ UNIT_TEST(object_that_is_none_has_no_parameters)
     const struct api_body body = {members, 3, NULL}, empty = {NULL, 0, NULL};
     struct api_value values[API_PARAMETERS_MAX];
     struct api_problem problem;
-    assert_true(api_body_read(&empty, (struct json_value){0}, values, &problem));
-    assert_false(api_body_read(&body, (struct json_value){0}, values, &problem));
+    assert_true(api_body_read(&empty, (struct json_value){}, values, &problem));
+    assert_false(api_body_read(&body, (struct json_value){}, values, &problem));
     assert_string_equal(problem.parameter, "address");
 }

@@ -46,7 +46,7 @@ struct replay {
 static void hear_replayed(void *context, struct http_message *message)
 {
     struct replay *replay = context;
-    struct heard notice = {0};
+    struct heard notice = {};
     if (http_message_number(message) != 0) {
         hear(&replay->events, API_EVENT_LINK, message);
         return;
@@ -80,7 +80,7 @@ static struct replay assert_replay(const struct api_events *events, uint64_t num
 
 UNIT_TEST(event_has_its_kind_number_and_time)
 {
-    struct heard heard = {0};
+    struct heard heard = {};
     struct api_events *events = api_events_new(10, 100000, hear, &heard, at(0));
     tell(events, API_EVENT_BLOCK, at(7));
     assert_int_equal(heard.kind, API_EVENT_BLOCK);
@@ -94,7 +94,7 @@ UNIT_TEST(event_has_its_kind_number_and_time)
 
 UNIT_TEST(shares_beyond_ten_a_second_are_counted)
 {
-    struct heard heard = {0};
+    struct heard heard = {};
     struct api_events *events = api_events_new(100, 100000, hear, &heard, at(0));
     for (int i = 0; i < 25; i++) {
         if (api_events_wanted(events, API_EVENT_SHARE, at(5000 + i)))
@@ -115,7 +115,7 @@ UNIT_TEST(shares_beyond_ten_a_second_are_counted)
 
 UNIT_TEST(reader_that_comes_back_gets_what_it_missed)
 {
-    struct heard heard = {0};
+    struct heard heard = {};
     struct api_events *events = api_events_new(5, 100000, hear, &heard, at(0));
     uint64_t beginning = api_events_last_number(events);
     for (int i = 0; i < 5; i++)
@@ -130,7 +130,7 @@ UNIT_TEST(reader_that_comes_back_gets_what_it_missed)
 
 UNIT_TEST(reader_that_comes_too_late_is_told_so)
 {
-    struct heard heard = {0};
+    struct heard heard = {};
     struct api_events *events = api_events_new(5, 100000, hear, &heard, at(0));
     for (int i = 0; i < 8; i++)
         tell(events, API_EVENT_LINK, at(i));
@@ -146,7 +146,7 @@ UNIT_TEST(reader_that_comes_too_late_is_told_so)
 
 UNIT_TEST(history_is_bounded_in_bytes)
 {
-    struct heard heard = {0};
+    struct heard heard = {};
     struct api_events *events = api_events_new(1000, 1000, hear, &heard, at(0));
     for (int i = 0; i < 100; i++)
         tell(events, API_EVENT_LINK, at(i));
@@ -160,7 +160,7 @@ UNIT_TEST(history_is_bounded_in_bytes)
 
 UNIT_TEST(event_too_large_is_left_out_and_stated)
 {
-    struct heard heard = {0};
+    struct heard heard = {};
     static char large[HTTP_MESSAGE_SIZE_MAX];
     struct api_events *events = api_events_new(10, 100000, hear, &heard, at(0));
     memset(large, 'a', sizeof(large) - 1);
@@ -176,7 +176,7 @@ UNIT_TEST(event_too_large_is_left_out_and_stated)
 
 UNIT_TEST(skipped_events_are_stated_once_without_a_further_event_of_their_kind)
 {
-    struct heard heard = {0};
+    struct heard heard = {};
     struct api_events *events = api_events_new(100, 100000, hear, &heard, at(0));
     for (int i = 0; i < 25; i++) {
         if (api_events_wanted(events, API_EVENT_MINER_DOWN, at(5000)))
@@ -199,7 +199,7 @@ UNIT_TEST(skipped_events_are_stated_once_without_a_further_event_of_their_kind)
 
 UNIT_TEST(reader_misses_nothing_if_only_other_kinds_have_expired)
 {
-    struct heard heard = {0};
+    struct heard heard = {};
     struct api_events *events = api_events_new(5, 100000, hear, &heard, at(0));
     tell(events, API_EVENT_LINK, at(0));
     for (int i = 0; i < 20; i++)

@@ -19,7 +19,7 @@ static const struct api_parameter *row(const char *name)
 
 static bool takes(const char *name, const char *text, size_t size, struct api_value *value)
 {
-    struct error detail = {0};
+    struct error detail = {};
     bool is_taken = api_parameter_read(row(name), text, size, value, &detail);
     if (is_taken) {
         assert_true(value->is_given);
@@ -104,7 +104,7 @@ UNIT_TEST(text_of_one_length_is_said_to_be_so)
     static const struct api_parameter id = {"id", API_NAME, .min = 16, .max = 16,
                                             .meaning = "Of a token."};
     struct api_value value;
-    struct error detail = {0};
+    struct error detail = {};
     assert_false(api_parameter_read(&id, "99", 2, &value, &detail));
     assert_non_null(strstr(detail.text, "text of 16 bytes"));
     assert_false(api_parameter_read(row("label"), "a", 1, &value, &detail));

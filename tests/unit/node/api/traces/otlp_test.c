@@ -75,7 +75,7 @@ UNIT_TEST(answer_decides_whether_a_trace_is_sent_again)
         {504, OTLP_LATER, "", "HTTP status 504"},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct error problem = {0};
+        struct error problem = {};
         struct buffer body = buffer_init(256);
         write_text(&body, cases[i].body);
         const struct http_answer answer = {.status = cases[i].status, .body = &body};

@@ -52,7 +52,7 @@ UNIT_TEST(host_of_a_url_has_brackets_exactly_for_ipv6)
 
 UNIT_TEST(host_is_an_ipv4_address_or_a_64_of_ipv6)
 {
-    struct ip four = ip_of("10.1.2.3"), next = ip_of("10.1.2.4"), none = {0};
+    struct ip four = ip_of("10.1.2.3"), next = ip_of("10.1.2.4"), none = {};
     struct ip a = ip_of("2001:db8:1:2:3::"), b = ip_of("2001:db8:1:2:4::");
     struct ip c = ip_of("2001:db8:1:3:3::"), host = ip_host(&a), prefix = ip_of("2001:db8:1:2::");
     assert_true(ip_is_same_host(&four, &four));

@@ -29,7 +29,7 @@ static struct map *new_map(uint64_t seed)
 
 static struct hash256 key_of(size_t number)
 {
-    struct hash256 key = {{0}};
+    struct hash256 key = {};
     memcpy(key.bytes, &number, sizeof number); // keys that differ in few bits
     return key;
 }
@@ -212,7 +212,7 @@ UNIT_TEST(absent_keys_are_found_nowhere)
 
 static struct hash256 numbered(size_t number)
 {
-    struct hash256 hash = {{0}};
+    struct hash256 hash = {};
     memcpy(hash.bytes, &number, sizeof number);
     return hash;
 }

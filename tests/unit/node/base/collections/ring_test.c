@@ -5,7 +5,7 @@
 UNIT_TEST(items_leave_in_the_order_of_their_arrival)
 {
     int items[3];
-    struct ring ring = {0};
+    struct ring ring = {};
     items[ring_push(&ring, 3)] = 0;
     for (int i = 1; i < 10; i++) {
         items[ring_push(&ring, 3)] = i;
@@ -17,7 +17,7 @@ UNIT_TEST(items_leave_in_the_order_of_their_arrival)
 UNIT_TEST(full_ring_keeps_the_latest_items)
 {
     int items[3];
-    struct ring ring = {0};
+    struct ring ring = {};
     for (int i = 0; i < 8; i++)
         items[ring_push(&ring, 3)] = i;
     assert_int_equal(ring.count, 3);
@@ -31,7 +31,7 @@ UNIT_TEST(growing_keeps_the_order_of_items_that_wrap_around)
 {
     int *items = NULL, next_out = 0;
     size_t capacity = 0;
-    struct ring ring = {0};
+    struct ring ring = {};
     for (int i = 0; i < 300; i++) {
         if (ring.count == capacity)
             items = ring_grow(&ring, items, &capacity, sizeof(*items));

@@ -7,7 +7,7 @@
 // Three entries have each key.
 static void check_page(size_t stride, size_t begin, size_t end)
 {
-    struct shortlist list = {0};
+    struct shortlist list = {};
     size_t kept[COUNT];
     for (size_t i = 0; i < COUNT; i++) {
         size_t place = i * stride % COUNT;

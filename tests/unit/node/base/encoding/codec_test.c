@@ -52,7 +52,7 @@ static struct buffer written(enum codec_layout layout, struct sample sample)
 static bool is_read(enum codec_layout layout, const void *bytes, size_t size, struct sample *sample)
 {
     struct codec codec = codec_reader(layout, bytes, size);
-    *sample = (struct sample){0};
+    *sample = (struct sample){};
     sample_fields(&codec, sample);
     return codec_is_done(&codec);
 }

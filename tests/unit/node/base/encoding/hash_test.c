@@ -45,8 +45,8 @@ UNIT_TEST(text_of_another_length_or_alphabet_is_refused_and_changes_nothing)
 
 UNIT_TEST(order_is_by_the_first_differing_byte_unsigned)
 {
-    struct hash256 a = {{0}};
-    struct hash256 b = {{0}};
+    struct hash256 a = {};
+    struct hash256 b = {};
     assert_int_equal(hash_compare(&a, &b), 0);
     a.bytes[0] = 0x80;
     b.bytes[0] = 0x7f;
@@ -58,7 +58,7 @@ UNIT_TEST(order_is_by_the_first_differing_byte_unsigned)
 
 UNIT_TEST(any_set_byte_makes_a_hash_not_zero)
 {
-    struct hash256 hash = {{0}};
+    struct hash256 hash = {};
     assert_true(hash_is_zero(&hash));
     for (int i = 0; i < 32; i++) {
         hash.bytes[i] = 1;

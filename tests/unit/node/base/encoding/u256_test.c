@@ -117,8 +117,8 @@ UNIT_TEST(divisions_agree_with_vectors)
 static struct u256 divide_by_bits(const struct u256 *a, const struct u256 *b,
                                   struct u256 *remainder)
 {
-    struct u256 quotient = {{0}};
-    struct u256 left_over = {{0}};
+    struct u256 quotient = {};
+    struct u256 left_over = {};
     for (unsigned i = 256; i-- > 0;) {
         bool carry = left_over.limbs[3] >> 63;
         left_over = u256_shift_left(&left_over, 1);
@@ -245,7 +245,7 @@ UNIT_TEST(shifts_by_any_count_move_each_bit_to_its_place)
 
 UNIT_TEST(bit_length_counts_up_to_the_highest_bit)
 {
-    struct u256 value = {{0}};
+    struct u256 value = {};
     assert_int_equal(u256_bit_length(&value), 0);
     for (unsigned i = 0; i < 256; i++) {
         value = u256_from_u64(1);
@@ -271,7 +271,7 @@ UNIT_TEST(bytes_are_little_endian)
 
 UNIT_TEST(numbers_wrap_around_at_both_ends)
 {
-    struct u256 zero = {{0}};
+    struct u256 zero = {};
     struct u256 one = u256_from_u64(1);
     struct u256 max = u256_max();
     struct u256 result = u256_add(&max, &one);

@@ -16,7 +16,7 @@ static size_t count_allowed(struct log_budget *budget, struct log *log, size_t l
 UNIT_TEST(lines_above_the_budget_are_counted_before_the_next_one)
 {
     struct test_log lines;
-    struct log_budget budget = {0};
+    struct log_budget budget = {};
     struct log *log = test_log_new(&lines, LOG_INFO);
     assert_int_equal(count_allowed(&budget, log, LOG_BUDGET_BURST + 25, 1000), LOG_BUDGET_BURST);
     assert_string_equal(lines.last, "");

@@ -118,8 +118,7 @@ UNIT_TEST(buckets_are_cumulative, set_up, tear_down)
 UNIT_TEST(each_value_of_a_label_has_a_histogram_of_its_own, set_up, tear_down)
 {
     struct test *test = *state;
-    const struct prometheus_histogram none = {0},
-                                      one = {.sum = 20, {[PROMETHEUS_BOUNDS_COUNT] = 1}};
+    const struct prometheus_histogram none = {}, one = {.sum = 20, {[PROMETHEUS_BOUNDS_COUNT] = 1}};
     prometheus_begin_histogram(&test->text, "way_seconds", "How far.", "stage");
     prometheus_add_histogram(&test->text, "good", &none);
     prometheus_add_histogram(&test->text, "bad", &one);

@@ -231,7 +231,7 @@ static void assert_import(const char *format, const char *wanted, const char *co
     struct payment_csv_row rows[] = {row, row, row};
     rows[1].height = 2;
     rows[1].hash = (struct hash256){{0xef}};
-    rows[1].txid = (struct hash256){{0}};
+    rows[1].txid = (struct hash256){};
     memcpy(rows[2].address, "bc1q12345678", sizeof("bc1q12345678"));
     zone_init_fixed(&zone, 3600);
     payment_csv_set_format(&file, format);

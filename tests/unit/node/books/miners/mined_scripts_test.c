@@ -11,7 +11,7 @@
 
 static struct script wrapped(uint32_t number)
 {
-    uint8_t hash[20] = {0};
+    uint8_t hash[20] = {};
     memcpy(hash, &number, sizeof(number));
     return script_p2sh(hash);
 }

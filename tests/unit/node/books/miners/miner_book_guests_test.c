@@ -76,7 +76,7 @@ static bool add_work(struct fixture *fixture, struct work_days *days, uint32_t s
     const struct script payout = maker_script(script);
     const struct stratum_checked_share share = {
         .worker = "rig", .payout = &payout, .difficulty = 1, .is_guest = fixture->is_guest};
-    struct work_list list = {0};
+    struct work_list list = {};
     work_days_add(days, &share, fixture->now);
     enum found found = work_days_read(days, &payout, BEGIN_S / 86400, &list);
     work_list_clear(&list);
@@ -141,7 +141,7 @@ static size_t add_names(struct fixture *fixture, struct work_days *days, uint32_
     const struct script payout = maker_script(script);
     const struct stratum_checked_share share = {
         .worker = name, .payout = &payout, .difficulty = 1, .is_guest = fixture->is_guest};
-    struct work_list list = {0};
+    struct work_list list = {};
     for (int i = 0; i < count; i++) {
         snprintf(name, sizeof(name), "w%06d", i);
         work_days_add(days, &share, fixture->now);

@@ -53,7 +53,7 @@ static void write_old_worker(struct buffer *out, uint32_t number)
 static void put_old_record(struct fixture *fixture)
 {
     struct script payout = maker_script(1);
-    uint8_t key[1 + SCRIPT_SIZE_MAX] = {0};
+    uint8_t key[1 + SCRIPT_SIZE_MAX] = {};
     memcpy(key + 1, payout.bytes, payout.size);
     struct buffer out = buffer_init(4 << 20);
     write_u8(&out, 1);

@@ -270,7 +270,7 @@ UNIT_TEST(changes_are_kept_within_a_minute, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct script payout = maker_script(1);
-    uint8_t key[1 + SCRIPT_SIZE_MAX] = {0};
+    uint8_t key[1 + SCRIPT_SIZE_MAX] = {};
     memcpy(key + 1, payout.bytes, payout.size);
     struct buffer value = buffer_init(1 << 20);
     connect_as(fixture, 1, 1, "rig");
@@ -322,7 +322,7 @@ UNIT_TEST(broken_record_is_no_reason_not_to_start, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct script payout = maker_script(1);
-    uint8_t key[1 + SCRIPT_SIZE_MAX] = {0};
+    uint8_t key[1 + SCRIPT_SIZE_MAX] = {};
     memcpy(key + 1, payout.bytes, payout.size);
     size_t key_size = 1 + (size_t)payout.size;
     connect_as(fixture, 1, 1, "rig");

@@ -45,7 +45,7 @@ static int64_t today(const struct fixture *fixture)
 static long in_statement(struct fixture *fixture, uint32_t script, const char *worker)
 {
     const struct script payout = maker_script(script);
-    struct work_list list = {0};
+    struct work_list list = {};
     double work = 0;
     for (int64_t day = FIRST_DAY; day <= today(fixture); day++) {
         assert_int_not_equal(work_days_read(fixture->book->days, &payout, day, &list), FOUND_LATER);
@@ -357,7 +357,7 @@ UNIT_TEST(counts_of_a_period_can_exceed_16_bits, set_up, tear_down)
 static void farm_mines(struct fixture *fixture, uint32_t script, size_t workers)
 {
     const struct script payout = maker_script(script);
-    struct work_list list = {0};
+    struct work_list list = {};
     for (size_t i = 1; i <= workers; i++) {
         char name[24];
         snprintf(name, sizeof(name), "s%06zu", i);
@@ -485,7 +485,7 @@ UNIT_TEST(parts_of_a_day_share_one_read_until_it_changes, set_up, tear_down)
     const struct script payout = maker_script(1);
     struct work_days *days = fixture->book->days;
     struct hanging_store hanging;
-    struct work_list list = {0};
+    struct work_list list = {};
     const struct work_part first = {NULL, 1}, second = {"s000001", 1};
     farm_mines(fixture, 1, 3);
     merge_log(fixture);
@@ -554,9 +554,9 @@ UNIT_TEST(packed_steps_agree_with_an_array, set_up, tear_down)
 {
     enum { COUNT = 700 };
     struct steps *list = NULL;
-    struct bucket wanted[COUNT] = {{0}};
+    struct bucket wanted[COUNT] = {};
     for (int round = 0; round < 100; round++) {
-        struct bucket read[COUNT] = {{0}};
+        struct bucket read[COUNT] = {};
         uint32_t first = draw(*state, COUNT / 2), last = first + draw(*state, COUNT);
         for (int i = 0; i < round; i++) {
             const struct bucket more = {1, draw(*state, 400), draw(*state, 70000)};
@@ -568,7 +568,7 @@ UNIT_TEST(packed_steps_agree_with_an_array, set_up, tear_down)
         assert_memory_equal(read, wanted, sizeof(read));
         steps_keep(&list, first, last);
         for (uint32_t i = 0; i < COUNT; i++)
-            wanted[i] = i < first || i > last ? (struct bucket){0} : wanted[i];
+            wanted[i] = i < first || i > last ? (struct bucket){} : wanted[i];
     }
     free(list);
 }
@@ -758,7 +758,7 @@ UNIT_TEST(charts_stay_exact_in_any_order_of_failures, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     for (int run = 0; run < 3; run++) {
-        long sent[3] = {0};
+        long sent[3] = {};
         struct recorder recorder;
         recorder_init(&recorder, fixture->store);
         for (uint32_t script = 1; script <= 2; script++)
@@ -792,7 +792,7 @@ UNIT_TEST(statements_stay_exact_in_any_order_of_failures, set_up, tear_down)
     struct fixture *fixture = *state;
     fixture->workers_max = 7;
     for (int run = 0; run < 10; run++) {
-        long sent[SCRIPTS][NAMES] = {{0}};
+        long sent[SCRIPTS][NAMES] = {};
         struct recorder recorder;
         recorder_init(&recorder, fixture->store);
         fixture->now.wall.ms = 1000 * BEGIN_S;

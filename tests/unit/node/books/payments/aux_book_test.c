@@ -331,7 +331,7 @@ UNIT_TEST(unchanged_tip_costs_no_search_for_the_window, set_up, tear_down)
 {
     struct test *test = *state;
     mine(test, 1, 1, 1);
-    *calls() = (struct calls){0};
+    *calls() = (struct calls){};
     aux_book_follow(test->book, NULL);
     aux_book_follow(test->book, NULL);
     assert_int_equal(calls()->windows, 1);
@@ -348,7 +348,7 @@ UNIT_TEST(shares_of_one_link_with_the_same_pair_and_tip_take_one_entry, set_up, 
     mine(test, 3, 101, 1);
     test->want = MAKER_LINK;
     mine(test, 1, 101, 1);
-    *calls() = (struct calls){0};
+    *calls() = (struct calls){};
     follow(test, 0);
     assert_int_equal(count(test->book), before + 1004);
     assert_int_equal(calls()->entries, 1);

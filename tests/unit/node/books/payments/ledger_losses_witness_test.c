@@ -175,7 +175,7 @@ static enum block_loss by_lender(struct watch *watch, int at_s, int64_t tip, enu
 static enum block_loss without_template(struct watch *watch, int at_s)
 {
     ledger_set_tip(watch->test->ledger, watch->facts.coin, NULL);
-    return judge(watch, at_s, (struct ledger_sight){0});
+    return judge(watch, at_s, (struct ledger_sight){});
 }
 
 LOSS_TEST(turn_without_news_examines_no_block)
@@ -553,7 +553,7 @@ LOSS_TEST(only_the_own_daemon_shows_the_race_of_a_block_of_a_peer)
 LOSS_TEST(auxiliary_block_without_known_work_is_a_false_claim_unless_it_is_stored)
 {
     struct watch *watch = *state;
-    watch->facts.pow = (struct hash256){{0}};
+    watch->facts.pow = (struct hash256){};
     struct ledger_block *block = add_from_peer(watch, 0);
     assert_int_equal(by_daemon(watch, 0, 10, RIVAL), LOSS_FALSE_CLAIM);
     ledger_store_block(watch->test->ledger, block);

@@ -561,7 +561,7 @@ enum damage { LONGER_KEY, LONGER_VALUE };
 static void damage_record(const struct side *side, enum record_kind kind, struct bytes_view key,
                           enum damage damage)
 {
-    uint8_t bytes[512] = {0};
+    uint8_t bytes[512] = {};
     struct buffer value = buffer_init_fixed(bytes, sizeof(bytes) - 1);
     assert_int_equal(record_get(side->node.store, kind, key, &value), FOUND_YES);
     record_remove(side->node.store, kind, key);

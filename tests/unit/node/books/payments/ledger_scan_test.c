@@ -211,7 +211,7 @@ static void put_released_backlog(const struct test *test, int64_t height)
 // The bytes that b0f5d6d9 writes for its scan. The backlog has tests of its own.
 static void put_released_scan(const struct test *test, int64_t height, int64_t last_read)
 {
-    uint8_t bytes[19 + 4 * 256] = {0};
+    uint8_t bytes[19 + 4 * 256] = {};
     struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     write_u8(&value, 1);
     write_u64(&value, (uint64_t)height);
@@ -292,7 +292,7 @@ static void assert_txids_from(const struct test *test, int64_t lowest)
     for (size_t i = 0; i < list.count; i++) {
         const struct payment *payment = &list.items[i];
         struct hash256 txid =
-            payment->height < lowest ? (struct hash256){{0}} : block_at(test, payment->height).txid;
+            payment->height < lowest ? (struct hash256){} : block_at(test, payment->height).txid;
         assert_memory_equal(&payment->txid, &txid, sizeof(txid));
         assert_int_equal(payment->time, 77);
     }

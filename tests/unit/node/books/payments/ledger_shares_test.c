@@ -249,7 +249,7 @@ UNIT_TEST(each_call_adds_one_block_and_waits_for_the_daemon_to_check_it, set_up,
     ledger_set_tip(test->ledger, COIN_OWN, &(struct chain_query_tip){.height = 0});
     follow(test);
     assert_int_equal(count_blocks(test, COIN_OWN), 1);
-    assert_int_equal(ledger_questions(test->ledger, COIN_OWN, &(struct chain_query_question){0}, 1),
+    assert_int_equal(ledger_questions(test->ledger, COIN_OWN, &(struct chain_query_question){}, 1),
                      0);
     follow(test);
     assert_int_equal(count_blocks(test, COIN_OWN), 2);
@@ -348,7 +348,7 @@ UNIT_TEST(work_is_unknown_if_a_share_or_its_anchor_is_gone, set_up, tear_down)
         reopen(test);
         *faults() = (struct faults){.lacks_shares = i == 0, .lacks_links = i == 1};
         follow(test);
-        *faults() = (struct faults){0};
+        *faults() = (struct faults){};
         assert_true(find(test, &mined)->work_done < 0);
         assert_int_equal(hash_is_zero(&find(test, &mined)->txid), i == 0);
     }
@@ -356,7 +356,7 @@ UNIT_TEST(work_is_unknown_if_a_share_or_its_anchor_is_gone, set_up, tear_down)
     follow(test);
     faults()->pruned_link = mined.id; // the anchor of the last block in the chain
     assert_int_equal(links_for_next_block(test, &next), -1);
-    *faults() = (struct faults){0};
+    *faults() = (struct faults){};
 }
 
 // A miner can build a block on an older link than that of the block before it.
@@ -460,7 +460,7 @@ UNIT_TEST(fast_blocks_affect_neither_earlier_work_nor_the_auxiliary_coin, set_up
     assert_true(ledger_fast_work(test->ledger, &link) == 0);
     link.tip_height += 10;
     assert_true(ledger_fast_work(test->ledger, &link) > 0);
-    link.credits_to = (struct u256){{0}}; // as on a branch with less work
+    link.credits_to = (struct u256){}; // as on a branch with less work
     assert_true(ledger_fast_work(test->ledger, &link) == 0);
     assert_int_equal(ledger_maturity(test->ledger, COIN_AUX, link.tip_height),
                      test->pool.aux_chain->params.maturity);

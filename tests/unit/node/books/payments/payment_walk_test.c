@@ -50,7 +50,7 @@ struct totals {
 static struct totals walk_all(struct store *store, struct payment_walk walk,
                               struct hanging_store *late)
 {
-    struct totals totals = {0};
+    struct totals totals = {};
     char cursor[PAYMENT_WALK_CURSOR_SIZE] = "";
     for (bool is_done = false; !is_done; totals.pages++) {
         struct payment_page page;
@@ -76,7 +76,7 @@ static struct totals walk_all(struct store *store, struct payment_walk walk,
 
 static struct totals read_each(struct store *store, const struct payment_walk *walk, uint32_t step)
 {
-    struct totals totals = {0};
+    struct totals totals = {};
     for (uint32_t address = 0; address < ADDRESSES; address += step) {
         struct script script = maker_script(address);
         struct payment_list list;
@@ -146,7 +146,7 @@ UNIT_TEST(days_without_a_block_read_no_payment_once_all_blocks_are_listed)
         .coin = COIN_AUX, .time = BEGIN_S - 100 * DAY_S, .outputs = &output, .outputs_count = 1};
     assert_true(payments_set(store, &old, true));
     assert_int_equal(walk_all(store, walk_of(-100, -99), NULL).sats, 7);
-    for (struct coinbase_search search = {0};
+    for (struct coinbase_search search = {};
          coinbases_search(store, COIN_AUX, &search) != FOUND_NO;)
         continue;
     assert_int_equal(walk_all(store, walk_of(-100, -99), NULL).sats, 7);
@@ -304,7 +304,7 @@ UNIT_TEST(block_whose_time_is_near_the_period_may_have_payments_in_it)
 {
     struct store *store = store_memory_new();
     pay_one(store, maker_script(1), 1, BEGIN_S);
-    assert_int_equal(coinbases_search(store, COIN_AUX, &(struct coinbase_search){0}), FOUND_NO);
+    assert_int_equal(coinbases_search(store, COIN_AUX, &(struct coinbase_search){}), FOUND_NO);
     for (int day = -1; day <= 1; day += 2) {
         coinbases_put(store, &(struct block_coinbase){
                                  COIN_AUX, 1, {{1}}, {{1}}, (uint32_t)(BEGIN_S + day * DAY_S)});
@@ -318,7 +318,7 @@ UNIT_TEST(block_whose_time_is_near_the_period_may_have_payments_in_it)
 UNIT_TEST(cursor_that_is_too_long_or_not_hex_is_refused)
 {
     struct payment_walk walk = walk_of(0, 1);
-    char text[PAYMENT_WALK_CURSOR_SIZE + 2] = {0};
+    char text[PAYMENT_WALK_CURSOR_SIZE + 2] = {};
     memset(text, '0', sizeof(text) - 1);
     text[17] = '1';
     assert_false(payment_walk_resume(&walk, text));

@@ -13,7 +13,7 @@ static inline enum found payments_read(struct store *store, enum coin coin,
     struct script wanted = *script;
     struct payment_walk walk = {.coin = coin, .end_s = INT64_MAX};
     enum found found = FOUND_NO;
-    *list = (struct payment_list){0};
+    *list = (struct payment_list){};
     payment_walk_resume_script(&walk, &wanted, NULL);
     while (!walk.is_done && found != FOUND_LATER) {
         struct payment_page page;

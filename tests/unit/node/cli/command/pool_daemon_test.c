@@ -77,7 +77,7 @@ static uint32_t anchor_height(size_t blocks, int64_t early_height)
 {
     struct daemon_thread thread;
     struct pool pool;
-    struct error error = {0};
+    struct error error = {};
     start(&thread, &(struct fake_daemon_settings){.early_height = early_height}, blocks);
     if (!ask_for("regtest", &thread, &pool, &error))
         fail_msg("%s", error.text);
@@ -92,7 +92,7 @@ static int upgrade(const char *old_path, const char *new_path)
 {
     struct daemon_thread thread;
     char url[64];
-    start(&thread, &(struct fake_daemon_settings){0}, 5000);
+    start(&thread, &(struct fake_daemon_settings){}, 5000);
     snprintf(url, sizeof(url), "127.0.0.1:%u", fake_daemon_port(thread.daemon));
     const char *const argv[] = {"upgrade", old_path, new_path, "--daemon", url};
     int status = command_line_run(command_table, command_find(command_table, "pool"), 5, argv);
@@ -221,7 +221,7 @@ static double block_work_shown(int64_t height, uint32_t fast_time)
     struct chain_params chain = *chain_params_by_name("bitcoincash");
     struct fake_daemon_settings settings = on_main(height, CASH_FORK);
     struct daemon_thread thread;
-    struct trial_daemon found = {0};
+    struct trial_daemon found = {};
     char url[64], info[256], text[2048] = "";
     chain.fast_time = fast_time;
     snprintf(info, sizeof(info),
@@ -275,7 +275,7 @@ static void assert_no_new_pool(const char *chain, struct fake_daemon_settings se
 {
     struct daemon_thread thread;
     struct pool pool;
-    struct error error = {0};
+    struct error error = {};
     start(&thread, &settings, 1);
     assert_false(ask_for(chain, &thread, &pool, &error));
     clear(&thread);
@@ -337,7 +337,7 @@ UNIT_TEST(pool_is_not_anchored_in_the_chain_of_other_rules)
 {
     struct daemon_thread thread;
     struct pool pool;
-    struct error error = {0};
+    struct error error = {};
     struct fake_daemon_settings settings = {
         .error_method = "getblocktemplate",
         .error_code = -8,
@@ -359,9 +359,9 @@ UNIT_TEST(check_tells_closed_port_wrong_chain_and_usable_daemon_apart)
     struct daemon_thread thread;
     struct pool_daemon_state found;
     char url[64];
-    struct error error = {0};
+    struct error error = {};
     const struct pool_daemon daemon = {.url = url};
-    start(&thread, &(struct fake_daemon_settings){0}, 7);
+    start(&thread, &(struct fake_daemon_settings){}, 7);
     snprintf(url, sizeof(url), "http://127.0.0.1:%u", fake_daemon_port(thread.daemon));
     assert_false(
         pool_daemon_check(&daemon, chain_params_by_name("testnet4"), NULL, &found, &error));
@@ -400,8 +400,8 @@ static uint32_t anchor_before_fast_blocks(int64_t height, uint32_t after_s)
     struct daemon_thread thread;
     struct chain_params chain = *chain_params_by_name("regtest");
     struct pool pool;
-    struct error error = {0};
-    start(&thread, &(struct fake_daemon_settings){0}, 5 * 2016 + 144);
+    struct error error = {};
+    start(&thread, &(struct fake_daemon_settings){}, 5 * 2016 + 144);
     struct header header = header_decode(fake_daemon_header(thread.daemon, height));
     chain.fast_time = header.time + after_s;
     if (!ask_on(&chain, &thread, &pool, &error))

@@ -17,7 +17,7 @@ static const char sample[] = SAMPLE;
 static void assert_result(const char *text, enum invitation_result wanted, const char *cause)
 {
     struct invitation invitation;
-    struct error error = {0};
+    struct error error = {};
     enum invitation_result result = invitation_text_read(text_span_of(text), &invitation, &error);
     if (result != wanted || strstr(error.text, cause) == NULL)
         fail_msg("%d \"%s\" instead of %d \"%s\" for %s", result, error.text, wanted, cause, text);
@@ -77,7 +77,7 @@ UNIT_TEST(random_invitation_survives_the_mail_and_no_typing_error)
         struct random random;
         struct invitation sent, received;
         char text[INVITATION_TEXT_SIZE], bytes[TEXT_SIZE];
-        struct error error = {0};
+        struct error error = {};
         random_init(&random, seed, 0);
         make_invitation(&random, &sent);
         assert_true(invitation_encode(&sent, text));

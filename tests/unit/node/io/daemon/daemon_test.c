@@ -296,7 +296,7 @@ UNIT_TEST(url_without_a_port_goes_to_the_usual_one)
 
 static void assert_refused(struct harness *harness, const char *part)
 {
-    struct error error = {0};
+    struct error error = {};
     const struct backend_events events = {.context = harness};
     assert_null(backend_new(harness->loop, &harness->env, &harness->config, &events, &error));
     if (strstr(error.text, part) == NULL)

@@ -142,7 +142,7 @@ void harness_init(struct harness *harness, size_t daemons_count)
 
 void harness_start(struct harness *harness)
 {
-    struct error error = {0};
+    struct error error = {};
     const struct backend_events events = {.context = harness,
                                           .headers_context = harness,
                                           .tip_changed = harness->has_tips ? on_tip : NULL,

@@ -76,7 +76,7 @@ UNIT_TEST(other_coin_is_named_as_soon_as_the_daemon_has_a_block_of_its_own)
         {"litecoin", &cash, SYNCED, "of Bitcoin Cash, not of Litecoin:"},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct error error = {0};
+        struct error error = {};
         struct lineage lineage = check(cases[i].chain, cases[i].ids, cases[i].height);
         bool is_right = lineage_is_right(&lineage, "URL", &error);
         if (cases[i].named == NULL ? !is_right : strstr(error.text, cases[i].named) == NULL)

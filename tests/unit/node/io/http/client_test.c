@@ -474,7 +474,7 @@ UNIT_TEST(connection_has_keep_alives_and_a_limit_for_their_answers)
     assert_int_equal(ask(&pair, LIMIT_MS)->result, HTTP_OK);
     unsigned long port = strtoul(strrchr(pair.url, ':') + 1, NULL, 10);
     for (int descriptor = 0; descriptor < 1024; descriptor++) {
-        struct sockaddr_in peer = {0};
+        struct sockaddr_in peer = {};
         if (getpeername(descriptor, (struct sockaddr *)&peer, &(socklen_t){sizeof(peer)}) != 0 ||
             peer.sin_family != AF_INET || ntohs(peer.sin_port) != port)
             continue;

@@ -651,7 +651,7 @@ UNIT_TEST(stream_gets_the_kinds_that_it_wants, set_up, tear_down)
 UNIT_TEST(reader_that_does_not_read_is_dropped_and_others_are_not, set_up, tear_down)
 {
     struct fixture *fixture = *state;
-    struct http_server_counts counts = {0};
+    struct http_server_counts counts = {};
     int slow = open_stream(fixture);
     uint64_t slow_ticket = fixture->opened;
     int quick = open_stream(fixture);

@@ -149,6 +149,6 @@ UNIT_TEST(message_is_framed_for_both_kinds_of_stream)
     buffer_clear(&out);
     http_message_unref(http_message_ref(message));
     http_message_unref(message);
-    static const char large[HTTP_MESSAGE_SIZE_MAX] = {0};
+    static const char large[HTTP_MESSAGE_SIZE_MAX] = {};
     assert_null(http_message_new("link", 7, large, sizeof(large)));
 }

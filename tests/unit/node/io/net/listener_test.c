@@ -30,7 +30,7 @@ UNIT_TEST(each_family_has_a_listener_of_its_own_if_it_wants)
     struct tcp_pair pair;
     tcp_pair_init(&pair, "0.0.0.0:0", 0);
     char address[32];
-    struct error error = {0};
+    struct error error = {};
     snprintf(address, sizeof(address), "[::]:%u", (unsigned)net_listener_port(pair.listener));
     struct net_listen_options options = {
         .address = address, .accepted = tcp_pair_accept, .context = &pair, .log = pair.log};
@@ -84,7 +84,7 @@ UNIT_TEST(socket_of_a_dead_process_is_replaced_but_no_other_file)
     struct tcp_pair paths;
     struct tcp_pair pair;
     char address[80];
-    struct error error = {0};
+    struct error error = {};
     make_socket_path(&paths, address);
     struct sockaddr_un bound = {.sun_family = AF_UNIX};
     memcpy(bound.sun_path, paths.socket_path, strlen(paths.socket_path) + 1);
@@ -141,7 +141,7 @@ UNIT_TEST(errors_of_listening_say_what_to_do)
          "too long"},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct error error = {0};
+        struct error error = {};
         const struct net_listen_options options = {.address = cases[i].address,
                                                    .accepted = tcp_pair_accept,
                                                    .context = &pair,
@@ -257,7 +257,7 @@ UNIT_TEST(miners_leave_descriptors_to_other_listeners)
 
 static struct net_listener *listen_proxied(struct tcp_pair *pair)
 {
-    struct error error = {0};
+    struct error error = {};
     tcp_pair_init(pair, "127.0.0.1:0", 0);
     const struct net_listen_options options = {.address = "127.0.0.1:0",
                                                .is_proxied = true,

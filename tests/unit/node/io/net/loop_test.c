@@ -100,8 +100,8 @@ UNIT_TEST(timer_may_be_freed_by_its_own_callback)
 {
     struct trace trace = {.loop = net_loop_new()};
     trace.timers[0] = net_timer_new(trace.loop, fire_and_free, &trace);
-    net_timer_start(trace.timers[0], (struct mono_time){0}); // long past
-    net_loop_run(trace.loop);                                // ends: nothing is left
+    net_timer_start(trace.timers[0], (struct mono_time){}); // long past
+    net_loop_run(trace.loop);                               // ends: nothing is left
     assert_string_equal(trace.text, "f");
     net_loop_free(trace.loop);
 }
@@ -283,8 +283,8 @@ UNIT_TEST(system_randomness_differs_from_call_to_call)
 {
     struct env env;
     struct log *log = log_new_silent();
-    uint8_t a[32] = {0};
-    uint8_t b[32] = {0};
+    uint8_t a[32] = {};
+    uint8_t b[32] = {};
     assert_true(net_env_init(&env, log));
     env_random_bytes(&env, a, sizeof(a));
     env_random_bytes(&env, b, sizeof(b));

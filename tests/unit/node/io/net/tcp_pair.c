@@ -66,7 +66,7 @@ void tcp_pair_accept(void *context, struct net_connection *connection)
 
 void tcp_pair_init(struct tcp_pair *pair, const char *address, size_t connections_max)
 {
-    struct error error = {0};
+    struct error error = {};
     memset(pair, 0, sizeof(*pair));
     pair->loop = test_loop_new(LIMIT_MS);
     pair->log = log_new_silent();

@@ -54,7 +54,7 @@ UNIT_TEST(echo_over_ipv6_knows_the_peer)
 static int unheard_ms_of_peer(uint16_t port)
 {
     for (int descriptor = 3; descriptor < 256; descriptor++) {
-        struct sockaddr_in peer = {0};
+        struct sockaddr_in peer = {};
         socklen_t size = sizeof(peer);
         unsigned unheard_ms = 0;
         socklen_t option_size = sizeof(unheard_ms);

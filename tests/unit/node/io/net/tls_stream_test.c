@@ -60,7 +60,7 @@ static void send_last_word(struct client *client, gnutls_session_t session)
     setsockopt(descriptor, IPPROTO_TCP, TCP_CORK, &(int){1}, sizeof(int));
     gnutls_record_send(session, client->text, strlen(client->text));
     gnutls_bye(session, GNUTLS_SHUT_WR);
-    setsockopt(descriptor, IPPROTO_TCP, TCP_CORK, &(int){0}, sizeof(int));
+    setsockopt(descriptor, IPPROTO_TCP, TCP_CORK, &(int){}, sizeof(int));
     client->last = gnutls_record_recv(session, client->bytes, sizeof(client->bytes));
 }
 

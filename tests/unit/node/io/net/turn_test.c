@@ -87,7 +87,7 @@ static void demote_all(const struct crowd *crowd)
 
 static void open_crowd(struct crowd *crowd, bool is_listener_patient)
 {
-    struct error error = {0};
+    struct error error = {};
     *crowd = (struct crowd){.accepted_count = 0};
     tcp_pair_init(&crowd->pair, "127.0.0.1:0", 0);
     const struct net_listen_options options = {.address = "127.0.0.1:0",

@@ -69,7 +69,7 @@ static void run_until(struct receiver *receiver, size_t wanted)
 
 static struct net_udp *open_udp(struct receiver *receiver, const char *address)
 {
-    struct error error = {0};
+    struct error error = {};
     struct net_udp *udp = net_udp_open(receiver->loop, address, on_received, receiver, &error);
     if (udp == NULL)
         fail_msg("%s", error.text);

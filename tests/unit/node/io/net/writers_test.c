@@ -161,7 +161,7 @@ static void join(struct farm *farm, struct miner *miner)
 
 static int set_up(void **state)
 {
-    struct error error = {0};
+    struct error error = {};
     struct farm *farm = *state = the_farm();
     *farm = (struct farm){.loop = test_loop_new(LIMIT_MS),
                           .log = log_new_silent(),

@@ -56,8 +56,8 @@ static struct tx_summary summary_of(const struct scene *scene, size_t i)
 
 static void commitment_of(const struct scene *scene, struct hash256 *commitment)
 {
-    struct hash256 wtxids[TXS_MAX] = {{{0}}};
-    uint8_t bytes[64] = {0};
+    struct hash256 wtxids[TXS_MAX] = {};
+    uint8_t bytes[64] = {};
     for (size_t i = 1; i < scene->count; i++)
         wtxids[i] = summary_of(scene, i).wtxid;
     struct hash256 root = merkle_root(wtxids, scene->count);

@@ -520,7 +520,7 @@ UNIT_TEST(proof_refuses_what_does_not_follow)
     struct network_chain *to = &pair.b.table;
     struct hash256 common;
     struct buffer out = buffer_init(1 << 16);
-    assert_int_equal(from->links_after(from->context, &(struct locator){0}, 512, &common, &out),
+    assert_int_equal(from->links_after(from->context, &(struct locator){}, 512, &common, &out),
                      FOUND_YES);
     assert_int_equal(skeletons_count(&out), 3);
     assert_memory_equal(&common, &pair.pool.id, sizeof(common));

@@ -88,13 +88,13 @@ static void on_log(void *context, enum log_level, const char *line, size_t size)
 
 static struct wall_time no_time(void *)
 {
-    return (struct wall_time){0};
+    return (struct wall_time){};
 }
 
 static void node_start(struct port_node *node)
 {
     struct sharechain_events events = {node, on_share, on_tip};
-    struct error error = {0};
+    struct error error = {};
     node->chain = sharechain_new(&node->env, node->pool, node->store, &events);
     assert_non_null(node->chain);
     size_t reports = node->damage_reports;
@@ -317,7 +317,7 @@ static void assert_equal_weights(struct port_node *a, struct port_node *b, enum 
     struct weights *weights = calloc(2, sizeof(*weights));
     assert_non_null(weights);
     struct link_view link;
-    struct window_view window = {0};
+    struct window_view window = {};
     struct link_view tip = sharechain_tip(a->chain);
     bool is_whole = sharechain_window(a->chain, &tip.id, &window);
     for (uint32_t i = 0; i < window.links_count; i++) {
@@ -344,7 +344,7 @@ void port_assert_equal(struct port_node *a, struct port_node *b)
     sharechain_work_at(a->chain, &tip_a.id, tip_a.tip_level, &work_a);
     sharechain_work_at(b->chain, &tip_a.id, tip_a.tip_level, &work_b);
     assert_memory_equal(&work_a, &work_b, sizeof(work_a));
-    struct window_view window_a = {0}, window_b = {0};
+    struct window_view window_a = {}, window_b = {};
     assert_int_equal(sharechain_window(a->chain, &tip_a.id, &window_a),
                      sharechain_window(b->chain, &tip_a.id, &window_b));
     assert_memory_equal(&window_a, &window_b, sizeof(window_a));

@@ -102,7 +102,7 @@ static void let_shares_pile_up(struct siege *siege)
 static void announce_what_is_not(struct siege *siege)
 {
     for (uint32_t i = 0; i < 20; i++) {
-        uint8_t ids[PEER_IDS_MAX * 32] = {0};
+        uint8_t ids[PEER_IDS_MAX * 32] = {};
         for (uint32_t k = 0; k < PEER_IDS_MAX; k++)
             ids[32 * k] = (uint8_t)(k + 1), ids[32 * k + 1] = (uint8_t)(i + 1);
         const struct peer_message have = {.type = PEER_HAVE, .ids = {ids, sizeof ids}};

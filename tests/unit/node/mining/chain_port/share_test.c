@@ -159,7 +159,7 @@ UNIT_TEST(result_of_the_hasher_is_used_once_it_has_arrived)
     assert_int_equal(pair.b.table.add_share(port, &arrival, port_now(pair.clock_s)),
                      VERDICT_INVALID);
     // A result makes room after 8192 later ones.
-    uint8_t other[HEADER_SIZE] = {0};
+    uint8_t other[HEADER_SIZE] = {};
     for (uint32_t token = 1; token <= 8192; token++) {
         memcpy(other, &token, sizeof token);
         port_hash_ahead(port, other);
@@ -279,7 +279,7 @@ static void hold(struct pair *pair, uint32_t number, uint32_t source, size_t bod
 {
     static const uint8_t body[CHAIN_PORT_HELD_BODY + 1];
     const struct share share = {.info.time = UINT32_MAX};
-    uint8_t bytes[2 + HEADER_SIZE] = {0};
+    uint8_t bytes[2 + HEADER_SIZE] = {};
     memcpy(bytes + share_header_at(&pair->pool), &number, sizeof number);
     const struct share_arrival arrival = {.source = source,
                                           .bytes = bytes,
@@ -293,7 +293,7 @@ static void hold(struct pair *pair, uint32_t number, uint32_t source, size_t bod
 
 static bool holds(const struct pair *pair, uint32_t number)
 {
-    uint8_t header[HEADER_SIZE] = {0};
+    uint8_t header[HEADER_SIZE] = {};
     memcpy(header, &number, sizeof number);
     struct hash256 id = header_id(header);
     return port_holds(pair->b.port, &id);

@@ -138,7 +138,7 @@ static void answer(struct port_sync *sync, const struct request *request)
 {
     struct port_sync_state *state = sync->state;
     struct peer_message message;
-    struct serve serve = {0};
+    struct serve serve = {};
     enum peer_message_type type;
     struct buffer out = buffer_init(TRANSPORT_MESSAGE_MAX);
     assert_true(peer_message_decode((uint8_t)request->type, request->bytes->data,

@@ -74,7 +74,7 @@ UNIT_TEST(daemon_with_a_later_upgrade_differs_on_u_and_from_its_first_fast_block
     old_rules.fast_time = rules.fast_time + 86400;
     old_pool.chain = &old_rules;
     struct store *store = store_memory_new();
-    struct sharechain *chain = sharechain_new(&env, &pool, store, &(struct sharechain_events){0});
+    struct sharechain *chain = sharechain_new(&env, &pool, store, &(struct sharechain_events){});
     struct scene scene = {.core = {.pool = &pool, .sharechain = chain},
                           .of_daemon = header_chain_new(&env, &old_pool, NULL)};
     while (header_chain_best(scene.of_daemon)->median_time < pool.chain->fast_time) {

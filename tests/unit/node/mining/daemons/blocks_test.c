@@ -173,7 +173,7 @@ UNIT_TEST(block_that_others_delivered_is_known, node_fixture_set_up, node_fixtur
 UNIT_TEST(copy_that_a_peer_relays_cannot_decide_the_fate_of_an_own_block, node_fixture_set_up,
           node_fixture_tear_down)
 {
-    static const uint8_t altered[HEADER_SIZE + 1] = {0};
+    static const uint8_t altered[HEADER_SIZE + 1] = {};
     struct node_fixture *fixture = *state;
     struct node_blocks *blocks = &fixture->node.mining.coins[COIN_OWN].blocks;
     blocks_submit_relayed(blocks, &keep_block(fixture)->id, altered, sizeof(altered));
@@ -246,7 +246,7 @@ UNIT_TEST(result_of_a_block_of_a_peer_is_only_logged_and_a_good_one_is_no_warnin
     assert_non_null(strstr(observed->lines.last, "found by a peer"));
     judge(fixture, own, BLOCK_REJECTED, true);
     assert_non_null(strstr(observed->lines.last, "result of a found block"));
-    blocks_submit_relayed(blocks, &known->id, (uint8_t[HEADER_SIZE + 1]){0}, HEADER_SIZE + 1);
+    blocks_submit_relayed(blocks, &known->id, (uint8_t[HEADER_SIZE + 1]){}, HEADER_SIZE + 1);
     assert_int_equal(submissions(fixture), 1);
     end_observing(fixture, observed);
 }

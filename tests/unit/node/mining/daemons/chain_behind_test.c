@@ -142,7 +142,7 @@ UNIT_TEST(healthy_auxiliary_chain_raises_no_alarm_in_ten_weeks, node_fixture_set
                                      (int64_t)seeded_below(&seeded, 240));
         }
         if (seeded_below(&seeded, 60) == 0)
-            look.behind = (struct chain_behind){0};
+            look.behind = (struct chain_behind){};
         assert_int_not_equal(judge(*state, &look, minute), BEHIND_PROVEN);
     }
 }

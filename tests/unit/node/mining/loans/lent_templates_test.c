@@ -94,7 +94,7 @@ UNIT_TEST(template_is_found_by_its_witness_commitment)
         lent_templates_mark(&shelf.lent);
         block_template_release(made[i]);
     }
-    uint8_t coinbase[100] = {0};
+    uint8_t coinbase[100] = {};
     const struct handed_block block = {.coinbase = coinbase, .coinbase_size = sizeof(coinbase)};
     assert_ptr_equal(lent_templates_find(&shelf.lent, &block), made[0]);
     coinbase[50] = 1;

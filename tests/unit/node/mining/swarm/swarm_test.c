@@ -274,7 +274,7 @@ static struct hash256 grain_with_tag(struct test *test, const uint8_t tag[SHARE_
     struct sharechain *chain = test->fixture.node.sharechain;
     struct buffer bytes;
     struct share share;
-    struct hash256 id = {{0}};
+    struct hash256 id = {};
     bool is_grain = false;
     struct link_view link = sharechain_tip(chain);
     for (uint32_t height = link.height; !is_grain && height > 0; height--) {

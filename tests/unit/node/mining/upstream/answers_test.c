@@ -34,7 +34,7 @@ static bool outage(struct login *login, int64_t ms)
 
 UNIT_TEST(twelve_bad_samples_of_twenty_fail_the_pool)
 {
-    struct login login = {0};
+    struct login login = {};
     for (int i = 0; i < 50; i++)
         assert_false(samples(&login, i % 2 == 0, 1));
     assert_false(samples(&login, false, 20));
@@ -44,7 +44,7 @@ UNIT_TEST(twelve_bad_samples_of_twenty_fail_the_pool)
 
 UNIT_TEST(burst_of_losses_is_one_sample)
 {
-    struct login login = {0};
+    struct login login = {};
     for (int i = 0; i < 1000; i++, login.now.mono.ms++)
         assert_false(share(&login, true));
     assert_false(answers_are_losing(&login.answers));
@@ -54,7 +54,7 @@ UNIT_TEST(burst_of_losses_is_one_sample)
 
 UNIT_TEST(sample_follows_most_of_its_shares)
 {
-    struct login login = {0};
+    struct login login = {};
     for (int i = 0; i < 30; i++) {
         assert_false(samples(&login, true, 1));
         for (int k = 0; k < 4; k++)
@@ -64,7 +64,7 @@ UNIT_TEST(sample_follows_most_of_its_shares)
 
 UNIT_TEST(outages_and_lost_shares_add_up)
 {
-    struct login login = {0};
+    struct login login = {};
     for (int i = 0; i < 3; i++) {
         assert_false(outage(&login, 3 * SAMPLE_MS));
         assert_int_equal(share(&login, true), i == 2);
@@ -73,7 +73,7 @@ UNIT_TEST(outages_and_lost_shares_add_up)
 
 UNIT_TEST(accepted_share_does_not_undo_the_outage_before_it)
 {
-    struct login login = {0};
+    struct login login = {};
     samples(&login, false, 1);
     outage(&login, 11 * SAMPLE_MS);
     assert_false(share(&login, false));
@@ -82,7 +82,7 @@ UNIT_TEST(accepted_share_does_not_undo_the_outage_before_it)
 
 UNIT_TEST(rare_shares_add_up_and_rare_outages_do_not)
 {
-    struct login losing = {0}, idle = {0};
+    struct login losing = {}, idle = {};
     for (int i = 1; i <= 12; i++) {
         idle.now.mono.ms = losing.now.mono.ms += HOUR_MS;
         assert_int_equal(share(&losing, true), i == 12);

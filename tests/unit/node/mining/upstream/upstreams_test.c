@@ -159,8 +159,7 @@ static bool find_node(void *context, char *host, uint16_t *port)
 
 static bool is_done(struct site *site)
 {
-    upstreams_take_miners(site->upstreams, STRATUM_ONE_COIN, CLIENTS,
-                          &(struct upstreams_search){0});
+    upstreams_take_miners(site->upstreams, STRATUM_ONE_COIN, CLIENTS, &(struct upstreams_search){});
     struct upstreams_view view = upstreams_view(site->upstreams);
     struct stratum_session_view miner = rig_view(site->rig, site->miner);
     const char *url = upstreams_url_of(site->upstreams, &miner);
@@ -256,8 +255,7 @@ static uint64_t open_miner_at(struct site *site, const char *user, const char *a
     snprintf(line, sizeof(line), "{\"id\":3,\"method\":\"mining.authorize\",\"params\":[\"%s\"]}",
              user);
     rig_send(site->rig, session, line);
-    upstreams_take_miners(site->upstreams, STRATUM_ONE_COIN, CLIENTS,
-                          &(struct upstreams_search){0});
+    upstreams_take_miners(site->upstreams, STRATUM_ONE_COIN, CLIENTS, &(struct upstreams_search){});
     return session;
 }
 
@@ -389,7 +387,7 @@ UNIT_TEST(miner_beyond_the_limit_of_logins_stays_out_of_a_split, set_up, tear_do
 UNIT_TEST(split_finds_a_miner_behind_many_that_get_no_login, set_up, tear_down)
 {
     struct site *site = *state;
-    struct upstreams_search search = {0};
+    struct upstreams_search search = {};
     struct rig_miner miner;
     upstreams_set_use(site->upstreams, STRATUM_ONE_COIN, UPSTREAMS_SPLIT);
     open_more_miners_than_logins(site);

@@ -252,7 +252,7 @@ static size_t submissions(struct idle_node *node)
 
 static void read_kept_block(void *context, const void *value, size_t size)
 {
-    const struct hash256 pow = {{0}};
+    const struct hash256 pow = {};
     size_t *blocks = context;
     assert_null(aux_block_fault(value, size, &pow));
     ++*blocks;
@@ -446,7 +446,7 @@ UNIT_TEST(block_of_a_peer_is_made_from_its_share, set_up, node_fixture_tear_down
     assert_int_equal(table.check_block(table.context, &share, &longer), CHAIN_COPY_WRONG);
 
     const struct aux_txs txs = {.count = 0};
-    const struct hash256 pow = {{0}};
+    const struct hash256 pow = {};
     struct buffer whole = buffer_init(100000);
     assert_true(sharechain_aux_block(node->sharechain, &share, &txs, &whole) == FOUND_YES);
     assert_null(aux_block_fault(whole.data, whole.size, &pow));

@@ -182,7 +182,7 @@ UNIT_TEST(auxiliary_block_pays_the_miner_alone, set_up, node_fixture_tear_down)
 
     struct buffer kept = buffer_init(100000);
     raw_each(node->store, STORE_BLOCKS, NULL, 0, read_kept, &kept);
-    const struct hash256 pow = {{0}};
+    const struct hash256 pow = {};
     size_t at = kept.size; // the auxiliary block comes last
     const uint8_t *begin = memmem(kept.data, kept.size, "\x04\x01\x62\x00", 4);
     assert_non_null(begin);

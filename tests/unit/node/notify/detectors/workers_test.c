@@ -533,7 +533,7 @@ UNIT_TEST(trouble_of_a_later_version_is_ignored, set_up, tear_down)
 // A record as earlier releases wrote it, without the second list, of workers that are away.
 static void load_absent(struct fixture *fixture, uint32_t first, uint32_t count)
 {
-    struct wall_time time = {0};
+    struct wall_time time = {};
     struct buffer saved = buffer_init(SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &saved);
     codec_wall(&codec, "began_at", &time);
@@ -541,12 +541,12 @@ static void load_absent(struct fixture *fixture, uint32_t first, uint32_t count)
         struct script payout = maker_script(i);
         codec_count(&codec, "troubles", &(size_t){1}, 16);
         codec_text(&codec, "kind", (char[32]){"worker_away"}, 32);
-        codec_double(&codec, "usual", &(double){0});
+        codec_double(&codec, "usual", &(double){});
         codec_script(&codec, "payout", &payout);
         codec_text(&codec, "name", (char[NOTIFY_NAME_SIZE]){"rig"}, NOTIFY_NAME_SIZE);
         codec_wall(&codec, "stopped_at", &time);
     }
-    codec_count(&codec, "troubles", &(size_t){0}, 16);
+    codec_count(&codec, "troubles", &(size_t){}, 16);
     load(fixture, &saved);
 }
 

@@ -385,7 +385,7 @@ UNIT_TEST(history_drops_its_oldest_entries_also_from_the_store)
     }
     event.kind = "summary";
     add_messages(history, &event);
-    struct span of_node = {0}, of_owner = {0};
+    struct span of_node = {}, of_owner = {};
     history_each(history, NULL, UINT64_MAX, extend_span, &of_node);
     history_each(history, &facts[0].payout, UINT64_MAX, extend_span, &of_owner);
     assert_int_equal(of_node.count, HISTORY_NODE_MAX);

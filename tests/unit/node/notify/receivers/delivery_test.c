@@ -203,7 +203,7 @@ UNIT_TEST(text_of_a_known_service_gets_no_list_of_forms_and_a_long_one_is_refuse
           tear_down)
 {
     struct error problem;
-    char text[CONFIG_TEXT_SIZE + 1] = {0};
+    char text[CONFIG_TEXT_SIZE + 1] = {};
     assert_false(delivery_check(farm_pool(), "telegram://1", &problem));
     assert_null(strstr(problem.text, "it must be a URL"));
     snprintf(text, sizeof(text), ADDRESS "%*s", CONFIG_TEXT_SIZE - (int)strlen(ADDRESS), HOOK);

@@ -12,7 +12,7 @@ static void add_item(struct config_list *list, const char *item)
 static struct view_connect ask_as_visitor(const struct node_fixture *fixture)
 {
     static const struct connect_question question = {.is_private = false};
-    struct view_connect page = {0};
+    struct view_connect page = {};
     assert_true(view_connect_step(&page, fixture->node.view, &question));
     return page;
 }

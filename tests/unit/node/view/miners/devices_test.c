@@ -59,7 +59,7 @@ UNIT_TEST(device_without_watts_is_listed_and_left_out_of_the_sum, node_fixture_s
                                                      .team = "",
                                                      .payout = &payout};
         miner_book_connected(node->books.miner_book, &session, net_loop_now(node->loop));
-        struct view_workers list = {0};
+        struct view_workers list = {};
         assert_true(view_power_step(&list, node->view, &payout));
         struct view_power power = view_power(node->view, &payout, &list);
         assert_int_equal(power.count, i + 1);
@@ -76,7 +76,7 @@ UNIT_TEST(limits_of_logged_in_devices_are_listed_up_to_a_maximum, node_fixture_s
     struct node_fixture *fixture = *state;
     struct node_work *work = &fixture->node.mining.work;
     struct view_template shown;
-    struct view_coinbase counted = {0};
+    struct view_coinbase counted = {};
     assert_false(view_coinbase_step(&counted, fixture->node.view));
     assert_true(view_coinbase_step(&counted, fixture->node.view));
     work->block_template = node_fixture_template(fixture->pool.chain, &fixture->pool.id, 1,
@@ -97,7 +97,7 @@ UNIT_TEST(connection_counts_for_an_address_only_after_its_login, node_fixture_se
     struct node_fixture *fixture = *state;
     const struct script payout = maker_script(1);
     char address[ADDRESS_SIZE_MAX];
-    struct view_connect page = {0};
+    struct view_connect page = {};
     const struct connect_question question = {.address = address};
     assert_true(address_encode(fixture->pool.chain, &payout, address));
     assert_false(view_connect_step(&page, fixture->node.view, &question));

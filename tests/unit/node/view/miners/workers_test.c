@@ -37,7 +37,7 @@ static void expect_initial(void *context, const struct view_worker *worker)
 static void assert_order(const struct idle_node *node, const char *order, const char *names)
 {
     struct worker_choice choice = {.prefix = "", .text = "", .order = order, .page.end = SIZE_MAX};
-    struct view_workers list = {0};
+    struct view_workers list = {};
     memset(choice.states, true, sizeof(choice.states));
     assert_true(view_workers_step(&list, node->view, NULL, &choice));
     assert_int_equal(list.picks_count, strlen(names));
@@ -68,7 +68,7 @@ UNIT_TEST(long_list_takes_steps_between_which_workers_come_and_go, node_fixture_
                                    .order = "name",
                                    .wants_groups = true,
                                    .page = {VIEW_WORKERS_AT_ONCE - 2, VIEW_WORKERS_AT_ONCE + 2}};
-    struct view_workers list = {0};
+    struct view_workers list = {};
     const char *names = "abb";
     memset(choice.states, true, sizeof(choice.states));
     for (unsigned i = 1; i <= VIEW_WORKERS_AT_ONCE; i++) {
@@ -111,7 +111,7 @@ UNIT_TEST(far_page_keeps_only_its_own_names, node_fixture_set_up, node_fixture_t
     for (unsigned i = 0; i < 5; i++)
         connect_worker(node, 9000 + i, (char[]){"fedcb"[i], '\0'});
     for (int has_left = 0; has_left < 2; has_left++) {
-        struct view_workers list = {0};
+        struct view_workers list = {};
         const char *names = has_left ? "ce" : "cde";
         for (int step = 0; step < 2; step++)
             assert_false(view_workers_step(&list, node->view, NULL, &choice));
@@ -184,7 +184,7 @@ UNIT_TEST(workers_are_found_by_their_device_and_form_a_hundred_groups_at_most, n
     struct idle_node *node = &((struct node_fixture *)*state)->node;
     struct worker_choice choice = {
         .prefix = "", .text = "AXE", .order = "name", .wants_groups = true};
-    struct view_workers list = {0};
+    struct view_workers list = {};
     memset(choice.states, true, sizeof(choice.states));
     for (unsigned i = 0; i < 202; i++) {
         char name[32];

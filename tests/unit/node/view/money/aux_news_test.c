@@ -128,7 +128,7 @@ UNIT_TEST(session_that_is_not_authorized_causes_no_advice, node_fixture_set_up_m
     struct node_fixture *fixture = *state;
     const struct miner_view miner = {.payout = maker_script(1)};
     struct view_aux_earnings earnings;
-    struct view_aux_miners miners = {0};
+    struct view_aux_miners miners = {};
     assert_true(view_aux_miners_step(&miners, fixture->node.view, &miner.payout));
     view_aux_earnings_init(&earnings, fixture->node.view, &miner, &miners);
     assert_string_equal(earnings.advice.text, "");

@@ -248,7 +248,7 @@ UNIT_TEST(daemon_on_a_fork_fails_the_health_check_once_it_stands_still, node_fix
     struct mining *mining = &fixture->node.mining;
     struct coin_mining *own = &mining->coins[COIN_OWN];
     reset(COIN_OWN);
-    own->sources.own = &(struct block_template){0};
+    own->sources.own = &(struct block_template){};
     mining->work.plan.jobs = WORK_JOBS_SOLO;
     mining->work.plan.coins[COIN_OWN].source = WORK_SOURCE_DAEMON;
     for (int is_still = 0; is_still <= 1; is_still++) {
