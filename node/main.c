@@ -29,7 +29,7 @@ static int run(const char *name, int argc, const char *const *argv)
     if (strcmp(name, "--version") == 0)
         name = "version";
     const struct command *command = command_find(command_table, name);
-    if (command == NULL)
+    if (command == nullptr)
         return command_unknown(command_table, name);
     if (wants_help(argc, argv))
         return command_line_run(command_table, command_find(command_table, "help"), 1,
@@ -52,7 +52,7 @@ int main(int argc, char **argv)
     open_standard_descriptors();
     authorities_outlast_exit();
     if (argc < 2) {
-        command_line_run(command_table, command_find(command_table, "help"), 0, NULL);
+        command_line_run(command_table, command_find(command_table, "help"), 0, nullptr);
         return EXIT_MISUSED;
     }
     int status = run(argv[1], argc - 2, (const char *const *)(argv + 2));

@@ -71,13 +71,13 @@ static void publish(void *context, const struct event *event)
 {
     struct node *node = context;
     books_apply(&node->books, event);
-    if (node->metrics != NULL)
+    if (node->metrics != nullptr)
         metrics_apply(node->metrics, event);
-    if (node->exporter != NULL)
+    if (node->exporter != nullptr)
         exporter_apply(node->exporter, event);
-    if (node->notify != NULL)
+    if (node->notify != nullptr)
         notify_apply(node->notify, event);
-    if (node->dashboard.events != NULL)
+    if (node->dashboard.events != nullptr)
         web_events_apply(node->dashboard.events, event);
 }
 
@@ -169,7 +169,7 @@ static bool open_store(struct node *node, struct error *error)
     error_set(error, "the operating system provides no random numbers");
     if (!net_env_init(&node->env, options->log) || !data_store_open(&node->data, &data, error))
         return false;
-    crashes_open(&node->crashes, options->config->data, options->takeover != NULL,
+    crashes_open(&node->crashes, options->config->data, options->takeover != nullptr,
                  net_loop_now(options->loop));
     if (node->crashes.is_new)
         log_event(options->log, LOG_WARN, "node", "previous run ended unexpectedly",
@@ -179,7 +179,7 @@ static bool open_store(struct node *node, struct error *error)
                                    .data = options->config->data,
                                    .pool = options->pool,
                                    .store = node->data.store,
-                                   .is_live = options->takeover != NULL,
+                                   .is_live = options->takeover != nullptr,
                                    .merge_others = firsts_merge};
     return intake_open(&node->intake, error);
 }
@@ -211,12 +211,12 @@ static void make_mining(struct node *node)
                                  .sharechain = sharechain,
                                  .repair = {.store = store, .pool = options->pool}};
     mining_init(&node->mining, &node->core, &node->books);
-    node->upgrade =
-        (struct node_upgrade){.mining = &node->mining,
-                              .host = {.context = node,
-                                       .accounts_lock = accounts_lock,
-                                       .is_busy = is_saving_action,
-                                       .replaced = options->replaced == NULL ? NULL : on_replaced}};
+    node->upgrade = (struct node_upgrade){
+        .mining = &node->mining,
+        .host = {.context = node,
+                 .accounts_lock = accounts_lock,
+                 .is_busy = is_saving_action,
+                 .replaced = options->replaced == nullptr ? nullptr : on_replaced}};
     node->view = view_new(&node->mining, &node->upgrade);
 }
 
@@ -270,7 +270,7 @@ static bool open_documents(struct node *node, struct error *error)
 {
     const struct node_core *core = &node->core;
     node->access = access_open(core->config->data, core->env, error);
-    if (node->access == NULL)
+    if (node->access == nullptr)
         return false;
     access_serve(node->access, core->loop);
     node->exporter =
@@ -294,7 +294,7 @@ static bool open_documents(struct node *node, struct error *error)
                                     .clock = &node->books.clock,
                                     .was_repaired = repair_may_have_lost(&node->books.repair)};
     node->notify = notify_new(&notify, error);
-    if (node->notify == NULL)
+    if (node->notify == nullptr)
         return false;
     node->sources.notify = node->notify;
     notify_configure(node->notify, core->config);
@@ -341,7 +341,7 @@ static bool open_servers(struct node *node, struct error *error)
                                               .sources = &node->sources,
                                               .queue = node->queue};
     node->control = control_new(&node->actions, node->queue, error);
-    return node->control != NULL && dashboard_open(&node->dashboard, error);
+    return node->control != nullptr && dashboard_open(&node->dashboard, error);
 }
 
 // Nothing happens in the parts until the loop runs.
@@ -357,10 +357,11 @@ static bool open_parts(struct node *node, struct error *error)
     if (!check_built_in(&node->options, error) || !open_store(node, error))
         return false;
     make_mining(node);
-    return load_chain(node, error) && (takeover != NULL || open_swarm_and_take_in(node, error)) &&
+    return load_chain(node, error) &&
+           (takeover != nullptr || open_swarm_and_take_in(node, error)) &&
            mining_open(&node->mining, error) && takeover_join(takeover, &node->upgrade, error) &&
-           (takeover == NULL || open_swarm_and_take_in(node, error)) && open_books(node, error) &&
-           open_documents(node, error) && open_servers(node, error) &&
+           (takeover == nullptr || open_swarm_and_take_in(node, error)) &&
+           open_books(node, error) && open_documents(node, error) && open_servers(node, error) &&
            takeover_finish(takeover, &node->upgrade, error);
 }
 
@@ -378,12 +379,12 @@ struct node *node_new(const struct node_options *options, struct error *error)
     struct node *node = memory_new(1, sizeof(*node));
     node->options = *options;
     net_proxy_set(options->loop, options->config->proxy);
-    node->proxy_monitor = net_proxy_monitor_new(options->loop, options->log, NULL, NULL);
+    node->proxy_monitor = net_proxy_monitor_new(options->loop, options->log, nullptr, nullptr);
     if (!open_parts(node, error)) {
         takeover_fail(options->takeover, error->text);
-        node->is_refused = options->takeover == NULL;
+        node->is_refused = options->takeover == nullptr;
         node_free(node);
-        return NULL;
+        return nullptr;
     }
     backup_overrides_remove(options->config, options->log);
     data_store_end_start(&node->data);
@@ -432,29 +433,29 @@ static void close_api(struct node *node)
 {
     action_end_tests(&node->actions);
     access_close(node->access); // early: an action that is being saved still takes effect
-    if (node->control != NULL)
+    if (node->control != nullptr)
         dashboard_close(&node->dashboard);
     control_free(node->control);
     document_queue_free(node->queue);
     store_copy_end(node->actions.copy);
     notify_free(node->notify);
-    node->notify = NULL;
+    node->notify = nullptr;
     metrics_free(node->metrics);
-    node->metrics = NULL;
+    node->metrics = nullptr;
     exporter_free(node->exporter);
-    node->exporter = NULL;
+    node->exporter = nullptr;
 }
 
 void node_free(struct node *node)
 {
-    if (node == NULL)
+    if (node == nullptr)
         return;
-    net_loop_each_turn(node->options.loop, NULL, NULL);
+    net_loop_each_turn(node->options.loop, nullptr, nullptr);
     net_proxy_monitor_free(node->proxy_monitor);
     upgrade_close(&node->upgrade);
     close_api(node);
     view_free(node->view);
-    if (node->core.sharechain != NULL) {
+    if (node->core.sharechain != nullptr) {
         mining_close(&node->mining);
         books_close(&node->books);
         sharechain_free(node->core.sharechain);

@@ -22,18 +22,18 @@ struct node_options {
     struct net_loop *loop;               // borrowed
     struct log *log;                     // borrowed
     const struct log_output *log_output; // log destination; borrowed
-    struct takeover *takeover;           // borrowed until node_new returns; usually NULL
+    struct takeover *takeover;           // borrowed until node_new returns; usually nullptr
     // Coin level of the newest change of the pool's rules that this program has; 0: that of the
     // pool's chain.
     uint32_t switch_level;
     // Called when the next version has taken over (node/mining/upgrade); must end the process at
-    // once. NULL: no live upgrades.
+    // once. nullptr: no live upgrades.
     void (*replaced)(void *context);
     void *context;
 };
 
 // Opens the store, loads the share-chain, listens for miners and starts polling the daemons.
-// Returns NULL with a message in `error`.
+// Returns nullptr with a message in `error`.
 struct node *node_new(const struct node_options *options, struct error *error);
 // Asks miners to reconnect (client.reconnect), then stops the loop. A second call stops it at once,
 // unless it follows the first within 200 ms.

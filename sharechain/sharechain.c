@@ -11,7 +11,7 @@
 static void wake_for_header(const struct chain_home *home, const struct hash256 *id, bool is_bad)
 {
     waiting_wake(home->own, WAIT_HEADER, id, is_bad);
-    if (home->other != NULL)
+    if (home->other != nullptr)
         waiting_wake(home->other, WAIT_HEADER, id, is_bad);
 }
 
@@ -77,7 +77,7 @@ struct sharechain *sharechain_new(const struct env *env, const struct pool *pool
     chain->pool = pool;
     chain->store = store;
     chain->home = home;
-    if (events != NULL)
+    if (events != nullptr)
         chain->events = *events;
     chain->headers = header_chain_new(env, pool, &header_events);
     header_chain_use_store(chain->headers, store);
@@ -108,11 +108,11 @@ void sharechain_free_one(struct sharechain *chain)
 {
     size_t cursor = 0;
     void *entry;
-    while (chain->sources != NULL)
+    while (chain->sources != nullptr)
         sharechain_forget_source(chain, chain->sources->number);
-    while (chain->recent_oldest != NULL)
+    while (chain->recent_oldest != nullptr)
         body_entry_free(chain, chain->recent_oldest);
-    while ((entry = map_next(chain->entries, &cursor)) != NULL)
+    while ((entry = map_next(chain->entries, &cursor)) != nullptr)
         entry_free(chain, entry);
     map_free(chain->entries);
     for (size_t i = 0; i < WAIT_KINDS_COUNT; i++)
@@ -163,7 +163,7 @@ bool chain_dismantle(struct sharechain *chain, size_t count_max)
     for (; left > 0 && chain->links_count > 0; left--) {
         struct link *link = chain->links[chain->links_count - 1];
         struct entry *anchored = link->anchored;
-        if (anchored != NULL) {
+        if (anchored != nullptr) {
             link->anchored = anchored->anchored_next;
             entry_remove(chain, anchored);
             continue;
@@ -173,18 +173,18 @@ bool chain_dismantle(struct sharechain *chain, size_t count_max)
         free(link);
     }
     // The shares on link 0 and the root's own share have no anchor among those links.
-    for (; left > 0 && (entry = map_next(chain->entries, &cursor)) != NULL; left--)
+    for (; left > 0 && (entry = map_next(chain->entries, &cursor)) != nullptr; left--)
         entry_remove(chain, entry);
     return left > 0;
 }
 
 void sharechain_free(struct sharechain *chain)
 {
-    if (chain == NULL)
+    if (chain == nullptr)
         return;
     struct chain_home *home = chain->home;
     struct header_chain *headers = chain->headers;
-    if (home->other != NULL)
+    if (home->other != nullptr)
         sharechain_free_one(home->other);
     tidy_clear(&home->tidy);
     sharechain_free_one(chain);
@@ -202,7 +202,7 @@ void sharechain_free(struct sharechain *chain)
 
 static bool is_announcing(const struct sharechain *chain)
 {
-    return chain->events.share_became_valid != NULL && !chain->is_loading;
+    return chain->events.share_became_valid != nullptr && !chain->is_loading;
 }
 
 static void announce_grain(const struct sharechain *chain, const struct copy *copy)
@@ -223,8 +223,8 @@ void announce_candidate(const struct sharechain *chain, struct candidate *candid
                         const struct body_entry *body)
 {
     struct share share;
-    if (!is_announcing(chain) || (candidate->is_announced && body == NULL) ||
-        candidate->share == NULL ||
+    if (!is_announcing(chain) || (candidate->is_announced && body == nullptr) ||
+        candidate->share == nullptr ||
         !share_decode(chain->pool, candidate->share, candidate->share_size, &share))
         return;
     const struct new_share link = {
@@ -232,8 +232,8 @@ void announce_candidate(const struct sharechain *chain, struct candidate *candid
         .share = &share,
         .bytes = candidate->share,
         .size = candidate->share_size,
-        .body = body == NULL ? NULL : body->bytes,
-        .body_size = body == NULL ? 0 : body->size,
+        .body = body == nullptr ? nullptr : body->bytes,
+        .body_size = body == nullptr ? 0 : body->size,
         .is_own = candidate->source == SHARECHAIN_OWN,
         .is_announced = candidate->is_announced,
         .is_fetched = candidate->is_fetched,
@@ -250,7 +250,7 @@ static void copy_hash(struct copy *copy)
 
 static void share_is_invalid(struct sharechain *chain, struct copy *copy)
 {
-    if (copy->mint == NULL) {
+    if (copy->mint == nullptr) {
         copy_hash(copy);
         hash_set_add(&chain->refused, &copy->object);
         hash_set_add(&chain->refused_ids, &copy->id);
@@ -299,7 +299,7 @@ static enum verdict copy_check(struct sharechain *chain, struct copy *copy)
     enum verdict verdict = share_check(chain, copy, &made);
     if (verdict == VERDICT_INVALID)
         share_is_invalid(chain, copy);
-    else if (made != NULL)
+    else if (made != nullptr)
         share_is_valid(chain, copy, made);
     return verdict;
 }
@@ -308,7 +308,7 @@ static void settle(struct sharechain *chain)
 {
     size_t first = chain->links_count;
     struct waiter *waiter;
-    while ((waiter = waiting_next(chain)) != NULL) {
+    while ((waiter = waiting_next(chain)) != nullptr) {
         waiting_cancel(chain, waiter);
         if (waiter->kind == WAITER_CANDIDATE) {
             candidate_check(chain, (struct candidate *)(void *)waiter);
@@ -330,7 +330,7 @@ void sharechain_settle(struct sharechain *chain)
     settle(chain);
     // A new header wakes objects of both chains.
     struct sharechain *beside = chain == chain->home->own ? chain->home->other : chain->home->own;
-    if (beside != NULL && beside->queue_first != NULL)
+    if (beside != nullptr && beside->queue_first != nullptr)
         settle(beside);
 }
 
@@ -342,14 +342,14 @@ static void add_body(struct sharechain *chain, const uint8_t *bytes, size_t size
         size <= LIMIT_EARLY_BODY_SIZE || payer.source == SHARECHAIN_OWN || payer.is_proven;
     if (!is_kept) {
         struct hash256 root = body_root(bytes, size);
-        is_kept = map_find(chain->waits[WAIT_BODY], &root) != NULL;
+        is_kept = map_find(chain->waits[WAIT_BODY], &root) != nullptr;
     }
     if (!is_kept)
         return;
     const struct hash256 *root = &body_entry_add(chain, bytes, size, payer)->root;
     const struct wait_list *list = map_find(chain->waits[WAIT_BODY], root);
     bool is_wanted = payer.source == SHARECHAIN_OWN || payer.is_proven;
-    for (struct wait *wait = list != NULL && is_wanted ? list->first : NULL; wait != NULL;
+    for (struct wait *wait = list != nullptr && is_wanted ? list->first : nullptr; wait != nullptr;
          wait = wait->list_next) {
         struct candidate *candidate = (struct candidate *)(void *)wait->waiter;
         candidate->is_wanted = true;
@@ -394,7 +394,7 @@ static enum verdict verdict_of_object(const struct sharechain *chain, const stru
                                       const struct hash256 *id)
 {
     struct entry *entry = map_find(chain->entries, id);
-    if (entry != NULL && is_object_of(chain, entry, object))
+    if (entry != nullptr && is_object_of(chain, entry, object))
         return VERDICT_VALID;
     return hash_set_has(&chain->refused, object) ? VERDICT_INVALID : VERDICT_UNKNOWN;
 }
@@ -402,7 +402,7 @@ static enum verdict verdict_of_object(const struct sharechain *chain, const stru
 // Bytes can only be known under a known id, so most copies need not be hashed.
 static bool is_id_known(const struct sharechain *chain, const struct hash256 *id)
 {
-    return map_find(chain->entries, id) != NULL || hash_set_has(&chain->refused_ids, id) ||
+    return map_find(chain->entries, id) != nullptr || hash_set_has(&chain->refused_ids, id) ||
            hash_set_has(&chain->waiting_ids, id);
 }
 
@@ -415,13 +415,13 @@ static enum verdict copy_add(struct sharechain *chain, struct copy *copy, const 
         struct waiting_copy *waiting = map_find(chain->copies, &copy->object);
         if (known != VERDICT_UNKNOWN)
             return known;
-        if (waiting != NULL && (waiting->copy.is_proven || !copy->is_proven))
+        if (waiting != nullptr && (waiting->copy.is_proven || !copy->is_proven))
             return known;
         // A proven chain needs this copy, so it must not be dropped with those of its first sender.
-        if (waiting != NULL)
+        if (waiting != nullptr)
             waiting_copy_free(chain, waiting);
     }
-    if (pow != NULL)
+    if (pow != nullptr)
         copy->pow = *pow;
     else if (chain->pool->chain->pow == POW_SHA256D)
         copy->pow = copy->id; // the hash of the same header
@@ -433,7 +433,7 @@ static enum verdict copy_add(struct sharechain *chain, struct copy *copy, const 
     if (verdict != VERDICT_LATER && (verdict != VERDICT_UNKNOWN || chain->is_loading))
         return verdict;
     copy_hash(copy);
-    if (map_find(chain->copies, &copy->object) == NULL)
+    if (map_find(chain->copies, &copy->object) == nullptr)
         share_wait(chain, waiting_copy_new(chain, copy), verdict);
     return VERDICT_UNKNOWN;
 }
@@ -441,25 +441,25 @@ static enum verdict copy_add(struct sharechain *chain, struct copy *copy, const 
 static enum verdict share_add(struct sharechain *chain, const struct share_arrival *arrival)
 {
     struct share decoded;
-    if (arrival->share == NULL &&
+    if (arrival->share == nullptr &&
         !share_decode(chain->pool, arrival->bytes, arrival->size, &decoded))
         return VERDICT_INVALID;
     struct copy copy = {
-        .share = arrival->share != NULL ? arrival->share : &decoded,
+        .share = arrival->share != nullptr ? arrival->share : &decoded,
         .bytes = arrival->bytes,
         .size = arrival->size,
         .mint = arrival->mint,
         .source = arrival->source,
         .is_proven = arrival->is_sync,
     };
-    if (arrival->id != NULL)
+    if (arrival->id != nullptr)
         copy.id = *arrival->id;
     else
         copy.id = header_id(copy.share->header);
-    if (arrival->mint == NULL)
+    if (arrival->mint == nullptr)
         return copy_add(chain, &copy, arrival->pow);
     // A share of this node's own mint never waits, because the mint's anchor and prev are present.
-    assert(arrival->pow != NULL);
+    assert(arrival->pow != nullptr);
     copy.pow = *arrival->pow;
     return copy_check(chain, &copy);
 }
@@ -468,7 +468,7 @@ enum verdict sharechain_add_share(struct sharechain *chain, const struct share_a
 {
     enum verdict verdict = share_add(chain, arrival);
     // The body may belong to another copy, even if this one is invalid.
-    if (arrival->body != NULL)
+    if (arrival->body != nullptr)
         add_body(chain, arrival->body, arrival->body_size,
                  (struct payer){arrival->source, arrival->is_sync});
     sharechain_settle(chain);
@@ -488,24 +488,24 @@ enum verdict sharechain_link_verdict(const struct sharechain *chain, const struc
                                      bool *misses_link)
 {
     const struct entry *entry = map_find(chain->entries, id);
-    if (misses_link != NULL)
-        *misses_link = entry != NULL && entry->misses_link;
+    if (misses_link != nullptr)
+        *misses_link = entry != nullptr && entry->misses_link;
     return link_verdict(chain, id);
 }
 
 bool sharechain_has_share(const struct sharechain *chain, const struct hash256 *id)
 {
-    return map_find(chain->entries, id) != NULL;
+    return map_find(chain->entries, id) != nullptr;
 }
 
 uint64_t sharechain_pending_bytes(const struct sharechain *chain)
 {
-    return chain->store == NULL ? 0 : store_pending_bytes(chain->store);
+    return chain->store == nullptr ? 0 : store_pending_bytes(chain->store);
 }
 
 bool sharechain_disk_is_silent(const struct sharechain *chain)
 {
-    return chain->store != NULL && store_is_silent(chain->store);
+    return chain->store != nullptr && store_is_silent(chain->store);
 }
 
 const struct pool *sharechain_pool(const struct sharechain *chain)

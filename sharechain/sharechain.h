@@ -50,7 +50,7 @@ struct sharechain_events {
     void (*tip_changed)(void *context, const struct new_tip *tip); // the best link changed
 };
 
-// pool, store and env are borrowed and must outlive the engine. store may be NULL: nothing is
+// pool, store and env are borrowed and must outlive the engine. store may be nullptr: nothing is
 // saved, and a share that is added again is checked again.
 struct sharechain *sharechain_new(const struct env *env, const struct pool *pool,
                                   struct store *store, const struct sharechain_events *events);
@@ -114,7 +114,7 @@ enum share_outlook sharechain_share_outlook(struct sharechain *chain,
 // the stored copy, it is VERDICT_UNKNOWN: adding the bytes checks them again.
 enum verdict sharechain_share_verdict(const struct sharechain *chain, const struct hash256 *id,
                                       const uint8_t *bytes, size_t size);
-// The verdict on an id as a link. *misses_link (may be NULL) is set if it is a valid share whose
+// The verdict on an id as a link. *misses_link (may be nullptr) is set if it is a valid share whose
 // work does not reach the link target.
 enum verdict sharechain_link_verdict(const struct sharechain *chain, const struct hash256 *id,
                                      bool *misses_link);
@@ -269,7 +269,7 @@ enum found sharechain_aux_block(struct sharechain *chain, const struct hash256 *
 // Browsing the chain (views.c).
 
 struct share_browse {
-    const struct script *script; // NULL: all scripts
+    const struct script *script; // nullptr: all scripts
     uint64_t from;               // position of the first share to return; 0: the newest
     size_t count_max;
 };
@@ -329,7 +329,7 @@ size_t sharechain_link_locator(const struct sharechain *chain, uint32_t lowest, 
                                size_t ids_max);
 size_t sharechain_header_locator(const struct sharechain *chain, struct hash256 *ids,
                                  size_t ids_max);
-// Appends up to count_max headers, oldest first, of the branch that ends in `wanted` (NULL: the
+// Appends up to count_max headers, oldest first, of the branch that ends in `wanted` (nullptr: the
 // best chain). They start after the last header that the locator shows to be common, or after the
 // anchor header, but not after `wanted`. Headers that do not fit into out are left out.
 // FOUND_NO: there is none. After FOUND_LATER, out has the headers read so far; a damaged header
@@ -361,7 +361,7 @@ bool sharechain_is_credited(const struct sharechain *chain, const struct hash256
 
 #define SHARECHAIN_DEEP_FORK 360 // links; deeper forks are reported
 
-// Sets the header of the daemon's best block; NULL: there is no daemon. The pointer is not kept.
+// Sets the header of the daemon's best block; nullptr: there is no daemon. The pointer is not kept.
 void sharechain_set_daemon_tip(struct sharechain *chain, const struct header_node *tip);
 // c in section 9: the level of the daemon's best block, or of the best header if the daemon is
 // missing or far behind.
@@ -432,7 +432,8 @@ struct sharechain_start {
 enum found sharechain_other_begin(struct sharechain *chain, const struct sharechain_start *start);
 // False if the skeletons of another chain must begin at link 1.
 bool sharechain_can_continue(const struct sharechain *chain);
-// NULL if there is none. The pointer is valid until the chain is discarded or replaces the own one.
+// nullptr if there is none. The pointer is valid until the chain is discarded or replaces the own
+// one.
 struct sharechain *sharechain_other(const struct sharechain *chain);
 void sharechain_other_discard(struct sharechain *chain);
 // A time that the caller stores with the other chain, to find its age after a restart; at first 0.
@@ -469,7 +470,7 @@ struct mint_spec {
     uint64_t coinbase_value; // of the template
     bool has_witness;
     struct hash256 witness_commitment;
-    // From the auxiliary daemon's template, or NULL. Not used without an auxiliary chain.
+    // From the auxiliary daemon's template, or nullptr. Not used without an auxiliary chain.
     const struct aux_work *aux_work;
     struct wall_time now;
     int64_t lead_s; // how far `now` is ahead of the clock that should date the shares; at least 0
@@ -512,7 +513,7 @@ struct mint {
     bool is_alone;            // as in mint_spec; implies is_detached, and makes no shares
     bool is_best_ahead;       // the best link can become the anchor in the next second
     bool is_proven;           // a share that arrived with this mint passed the full coinbase check
-    struct payout_plan *plan; // NULL with is_detached
+    struct payout_plan *plan; // nullptr with is_detached
     bool has_aux_work;        // the pool has an auxiliary chain
     struct aux_work aux_work;
     bool is_aux_solo; // as is_solo, for the auxiliary chain
@@ -529,8 +530,8 @@ enum mint_result sharechain_mint(struct sharechain *chain, const struct mint_spe
                                  struct mint **result);
 struct mint *mint_hold(struct mint *mint);
 // mint_save writes a mint as a named record. sharechain_mint_restore rebuilds it on a share-chain
-// with the same links. It returns NULL if that chain lacks the anchor, or if the mint follows other
-// rules than its prev requires.
+// with the same links. It returns nullptr if that chain lacks the anchor, or if the mint follows
+// other rules than its prev requires.
 void mint_save(const struct mint *mint, struct codec *codec);
 struct mint *sharechain_mint_restore(struct sharechain *chain, struct codec *codec);
 void mint_release(struct mint *mint);
@@ -538,7 +539,7 @@ struct level mint_prev_level(const struct mint *mint);
 // True if every miner has a coinbase of its own.
 bool mint_is_own(const struct mint *mint);
 // The outputs of a share of this mint. outputs must hold COINBASE_OUTPUTS_MAX entries. payee is
-// used only if is_solo or is_aux_solo, else it may be NULL.
+// used only if is_solo or is_aux_solo, else it may be nullptr.
 size_t mint_outputs(const struct mint *mint, enum coin coin, const struct payee *payee,
                     struct coinbase_output *outputs);
 // Appends the coinbase of the auxiliary block and makes its header.

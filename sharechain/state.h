@@ -34,8 +34,8 @@ struct inclusion {
 
 // A valid link, or link 0.
 struct link {
-    struct entry *entry;    // NULL for link 0
-    struct link *parent;    // its anchor; NULL for link 0
+    struct entry *entry;    // nullptr for link 0
+    struct link *parent;    // its anchor; nullptr for link 0
     struct link *skip;      // an ancestor, for logarithmic walks
     struct entry *anchored; // shares anchored on this link
     struct link *dead_next; // list used while links are removed (prune.c)
@@ -146,7 +146,7 @@ struct copy {
 struct waiting_copy {
     struct waiter waiter; // must be first
     struct holding holding;
-    struct copy copy; // points to `share` and `bytes` below; mint is NULL
+    struct copy copy; // points to `share` and `bytes` below; mint is nullptr
     struct share share;
     uint8_t bytes[];
 };
@@ -177,8 +177,8 @@ struct candidate {
     bool is_announced;
     bool is_wanted; // its body is from this node, or a proven chain needs it
     bool is_young;  // it is in the ring `young`
-    // The bytes of its share, so that a new link needs no read. NULL after a load, and once it is
-    // old.
+    // The bytes of its share, so that a new link needs no read. nullptr after a load, and once it
+    // is old.
     uint8_t *share;
     size_t share_size;
 };
@@ -188,7 +188,7 @@ struct plan_slot {
     const struct link *epoch;
     struct hash256 prev;
     struct payout_plan *plan;
-    struct payout_plan *aux_plan; // NULL without an auxiliary chain
+    struct payout_plan *aux_plan; // nullptr without an auxiliary chain
     bool is_solo, is_aux_solo;    // the plan has no payee: the share's own script receives all
 };
 #define PLAN_SLOTS 128 // two hours of fast blocks: the usual horizon
@@ -196,7 +196,7 @@ struct plan_slot {
 // A coinbase prefix. Valid for shares with the same plans, values and commitment, and with the same
 // scripts if these receive everything.
 struct prefix_slot {
-    const struct link *epoch; // NULL for detached shares
+    const struct link *epoch; // nullptr for detached shares
     struct hash256 prev;      // zeros: the slot is free
     struct share share;       // a share with this prefix
     struct coinbase_prefix prefix;
@@ -233,7 +233,7 @@ struct trust {
 // What the chains of one node have in common. It stays when a chain is replaced.
 struct chain_home {
     struct sharechain *own;
-    struct sharechain *other; // fetched beside the own chain, or NULL
+    struct sharechain *other; // fetched beside the own chain, or nullptr
     struct tidy tidy;
     bool has_loaded_damage; // see sharechain_load_found_damage
     bool is_root_kept;      // see sharechain_keep_root
@@ -338,7 +338,7 @@ void sharechain_free_one(struct sharechain *chain);
 // Frees up to count_max shares and links of a chain that is not in use, and removes their records.
 // Returns true once none is left.
 bool chain_dismantle(struct sharechain *chain, size_t count_max);
-// Announces a share with the work of a link. body is NULL if it is no link, or not yet.
+// Announces a share with the work of a link. body is nullptr if it is no link, or not yet.
 void announce_candidate(const struct sharechain *chain, struct candidate *candidate,
                         const struct body_entry *body);
 // Checks queued objects until the queue is empty.
@@ -419,7 +419,7 @@ void link_set_skip(const struct sharechain *chain, struct link *link);
 void window_clear(struct window *window);
 void window_move(struct sharechain *chain, struct link *epoch);
 void plans_clear(struct sharechain *chain);
-// The payout plans for shares on prev with this epoch, borrowed from the cache. NULL if the
+// The payout plans for shares on prev with this epoch, borrowed from the cache. nullptr if the
 // window is incomplete here.
 const struct plan_slot *window_plans(struct sharechain *chain, struct link *epoch,
                                      const struct header_node *prev);
@@ -432,8 +432,8 @@ void script_hold(struct sharechain *chain, uint32_t index);
 void script_release(struct sharechain *chain, uint32_t index);
 
 // share_check.c
-// *made is the entry of a share that became valid in this call; NULL if its id was already present.
-// VERDICT_LATER: the check waits for a disk read.
+// *made is the entry of a share that became valid in this call; nullptr if its id was already
+// present. VERDICT_LATER: the check waits for a disk read.
 enum verdict share_check(struct sharechain *chain, const struct copy *copy, struct entry **made);
 // Registers what a copy waits for, after share_check gave VERDICT_UNKNOWN or VERDICT_LATER.
 void share_wait(struct sharechain *chain, struct waiting_copy *waiting, enum verdict verdict);
@@ -441,7 +441,7 @@ void share_wait(struct sharechain *chain, struct waiting_copy *waiting, enum ver
 void entry_set_scripts(struct sharechain *chain, struct entry *entry,
                        const struct share_info *info);
 struct u256 entry_weight(const struct sharechain *chain, const struct entry *entry);
-// The valid link with this id, except link 0. NULL if there is none.
+// The valid link with this id, except link 0. nullptr if there is none.
 struct link *find_entry_link(const struct sharechain *chain, const struct hash256 *id);
 struct link *find_link(struct sharechain *chain, const struct hash256 *id); // also link 0
 enum verdict link_verdict(const struct sharechain *chain, const struct hash256 *id);
@@ -471,8 +471,9 @@ void candidate_check(struct sharechain *chain, struct candidate *candidate);
 void loose_add(struct sharechain *chain, struct entry *entry);
 void loose_remove(struct sharechain *chain, struct entry *entry);
 void loose_move(struct sharechain *chain, struct link *from, struct link *to);
-// Adds the loose shares that were credited or expired while `former` was the best link; with NULL,
-// all loose shares. Reads no bodies of links, because a read may have to wait for the disk.
+// Adds the loose shares that were credited or expired while `former` was the best link; with
+// nullptr, all loose shares. Reads no bodies of links, because a read may have to wait for the
+// disk.
 void loose_restore(struct sharechain *chain, struct link *former);
 // The grains that a link with this anchor should include, by ascending id; their number in *count.
 // With is_side, it searches all shares of a horizon instead of the loose ones. Free the result.
@@ -489,7 +490,7 @@ void persist_skeleton(struct sharechain *chain, const struct candidate *candidat
 // Appends the skeleton of a link. FOUND_NO: it can neither be read nor built.
 enum found skeleton_get(struct sharechain *chain, const struct entry *entry, struct buffer *out);
 // Write and read what the store keeps of a valid share, under its record number: proof-of-work hash
-// || share, and the body and skeleton of a link. persist_get appends it; entry may be NULL.
+// || share, and the body and skeleton of a link. persist_get appends it; entry may be nullptr.
 #define STORED_SHARE_SIZE_MAX (32 + SHARE_SIZE_MAX)
 void persist_put(struct sharechain *chain, enum record_kind kind, const struct entry *entry,
                  const void *bytes, size_t size);
@@ -538,7 +539,7 @@ void root_save(struct sharechain *chain);
 enum found root_load(struct sharechain *chain);
 // Saves where the other chain begins, or that there is none.
 void root_save_other(struct sharechain *own);
-// The saved other chain, with its root only; *result is NULL unless it is found and intact.
+// The saved other chain, with its root only; *result is nullptr unless it is found and intact.
 enum found root_load_other(struct sharechain *own, struct sharechain **result);
 struct root_spec {
     uint32_t height;

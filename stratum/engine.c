@@ -23,14 +23,14 @@ static void bury_closed(struct stratum *stratum)
 {
     struct session *session = stratum->closed;
     struct channel *channel = stratum->channels_closed;
-    stratum->closed = NULL;
-    stratum->channels_closed = NULL;
-    while (channel != NULL) {
+    stratum->closed = nullptr;
+    stratum->channels_closed = nullptr;
+    while (channel != nullptr) {
         struct channel *next = channel->v2->next_closed;
         v2_channel_free(channel);
         channel = next;
     }
-    while (session != NULL) {
+    while (session != nullptr) {
         struct session *next = session->next_closed;
         if (resume_is_possible(session))
             resume_park(session);
@@ -43,15 +43,15 @@ static void bury_closed(struct stratum *stratum)
 void engine_leave(struct stratum *stratum)
 {
     // Event handlers can cause new output and close others.
-    while (stratum->depth == 1 && (stratum->batch.count > 0 || stratum->acknowledged != NULL ||
-                                   stratum->out_session != NULL || stratum->closed != NULL ||
-                                   stratum->channels_closed != NULL)) {
-        if (stratum->closed != NULL || stratum->channels_closed != NULL)
+    while (stratum->depth == 1 && (stratum->batch.count > 0 || stratum->acknowledged != nullptr ||
+                                   stratum->out_session != nullptr || stratum->closed != nullptr ||
+                                   stratum->channels_closed != nullptr)) {
+        if (stratum->closed != nullptr || stratum->channels_closed != nullptr)
             gather_check(stratum);
         v2_job_write_batch(stratum);
         v2_share_acknowledge(stratum);
         session_flush(stratum);
-        if (stratum->acknowledged == NULL && stratum->batch.count == 0)
+        if (stratum->acknowledged == nullptr && stratum->batch.count == 0)
             bury_closed(stratum);
     }
     stratum->depth--;
@@ -61,40 +61,40 @@ struct session *engine_session(const struct stratum *stratum, uint64_t id)
 {
     size_t slot = (size_t)(id & ((1u << SESSION_SLOT_BITS) - 1));
     if (slot >= stratum->slots_count)
-        return NULL;
+        return nullptr;
     struct session *session = stratum->slots[slot];
-    return session != NULL && session->id == id ? session : NULL;
+    return session != nullptr && session->id == id ? session : nullptr;
 }
 
 void engine_prefetch(const struct stratum *stratum, uint64_t id)
 {
     size_t slot = (size_t)(id & ((1u << SESSION_SLOT_BITS) - 1));
-    if (slot < stratum->slots_count && stratum->slots[slot] != NULL)
+    if (slot < stratum->slots_count && stratum->slots[slot] != nullptr)
         memory_prefetch(stratum->slots[slot], sizeof(struct session));
 }
 
 // The part for Stratum V2 stands behind the channel.
 void engine_prefetch_channel(const struct channel *channel)
 {
-    if (channel != NULL)
+    if (channel != nullptr)
         memory_prefetch(channel, sizeof(*channel) + sizeof(*channel->v2));
 }
 
 struct channel *engine_channel(const struct stratum *stratum, struct channel_id id)
 {
     size_t slot = (size_t)(id.number & ((1u << SESSION_SLOT_BITS) - 1));
-    struct session *session = slot < stratum->slots_count ? stratum->slots[slot] : NULL;
-    if (session == NULL || session->id == id.number)
-        return session != NULL ? &session->channel : NULL;
+    struct session *session = slot < stratum->slots_count ? stratum->slots[slot] : nullptr;
+    if (session == nullptr || session->id == id.number)
+        return session != nullptr ? &session->channel : nullptr;
     return v2_channel_find_id(session, id);
 }
 
 uint64_t stratum_session_of(const struct stratum *stratum, struct channel_id id)
 {
     const struct channel *channel = stratum->judged;
-    if (channel == NULL || channel->id.number != id.number || channel->is_closed)
+    if (channel == nullptr || channel->id.number != id.number || channel->is_closed)
         channel = engine_channel(stratum, id);
-    return channel != NULL ? channel->session->id : 0;
+    return channel != nullptr ? channel->session->id : 0;
 }
 
 struct channel_id stratum_v1_channel(uint64_t session)
@@ -125,7 +125,7 @@ struct entrance *engine_entrance(struct stratum *stratum, bool is_guest)
 
 void engine_release_work(struct stratum *stratum, struct workbase *work)
 {
-    if (work == NULL || --work->refs > 0)
+    if (work == nullptr || --work->refs > 0)
         return;
     stratum->totals.works--;
     work->feed->events.work_released(work->feed->events.context, work->owner);

@@ -130,7 +130,7 @@ struct stratum {
     double hashes_per_difficulty;
     uint64_t names_seed;
     struct job_secret secret;
-    struct recording *recording; // This is the latest recording, or NULL.
+    struct recording *recording; // This is the latest recording, or nullptr.
 
     // These members belong to the call in progress.
     struct now now;
@@ -146,7 +146,7 @@ struct stratum {
     struct session *closed;
     struct channel *channels_closed; // These have closed while their session stayed open.
 
-    struct session **slots; // The low bits of an id are the index. A free slot is NULL.
+    struct session **slots; // The low bits of an id are the index. A free slot is nullptr.
     size_t slots_count;
     size_t slots_used;
     size_t slots_cursor;     // The search for a free slot begins here.
@@ -190,7 +190,7 @@ struct stratum {
     // search.
     const struct channel *judged;
     bool is_gathering;         // See gather.h.
-    struct gathered *gathered; // It is NULL until shares are first gathered.
+    struct gathered *gathered; // It is nullptr until shares are first gathered.
     // These blocks were reported last, newest first. They include every block found on work that
     // was made at blocks_since or later.
     struct hash256 blocks[RECENT_BLOCKS];
@@ -211,12 +211,12 @@ struct stratum {
 
 void engine_enter(struct stratum *stratum, struct now now);
 void engine_leave(struct stratum *stratum);
-// These two return NULL if the session or channel has closed.
+// These two return nullptr if the session or channel has closed.
 struct session *engine_session(const struct stratum *stratum, uint64_t id);
 struct channel *engine_channel(const struct stratum *stratum, struct channel_id id);
 // Loads the session with this id into the processor's cache.
 void engine_prefetch(const struct stratum *stratum, uint64_t id);
-void engine_prefetch_channel(const struct channel *channel); // Accepts NULL.
+void engine_prefetch_channel(const struct channel *channel); // Accepts nullptr.
 // Returns the index of the first of these sorted numbers that is at least `wanted`, or else `end`.
 size_t engine_find_place(const uint64_t *numbers, size_t first, size_t end, uint64_t wanted);
 // Counts the miners. A connection without a channel counts as one.
@@ -229,7 +229,7 @@ enum stratum_refusal engine_admit(struct stratum *stratum, const struct stratum_
 void engine_count_refusal(struct stratum *stratum, const struct stratum_peer *peer,
                           enum stratum_refusal refusal);
 void engine_release_work(struct stratum *stratum, struct workbase *work);
-void engine_release_job(struct stratum *stratum, struct job *job); // Accepts NULL.
+void engine_release_job(struct stratum *stratum, struct job *job); // Accepts nullptr.
 
 void views_fill_channel(const struct channel *channel, struct now now,
                         struct stratum_session_view *view);

@@ -75,11 +75,11 @@ void schedule_remove(struct schedule *schedule, struct schedule_node *node)
 
 struct schedule_node *schedule_first(const struct schedule *schedule)
 {
-    return schedule->count > 0 ? schedule->entries[0].node : NULL;
+    return schedule->count > 0 ? schedule->entries[0].node : nullptr;
 }
 
 void schedule_clear(struct schedule *schedule)
 {
     free(schedule->entries);
-    *schedule = (struct schedule){.entries = NULL};
+    *schedule = (struct schedule){.entries = nullptr};
 }

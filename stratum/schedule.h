@@ -27,7 +27,7 @@ struct schedule {
 void schedule_add(struct schedule *schedule, struct schedule_node *node, struct mono_time at);
 void schedule_set(struct schedule *schedule, struct schedule_node *node, struct mono_time at);
 void schedule_remove(struct schedule *schedule, struct schedule_node *node);
-// The node with the earliest deadline; NULL if there is none.
+// The node with the earliest deadline; nullptr if there is none.
 struct schedule_node *schedule_first(const struct schedule *schedule);
 void schedule_clear(struct schedule *schedule);
 

@@ -22,7 +22,7 @@ void service_resume(struct service *service, struct mono_time now)
         service->admitting_since = now;
     if (service->state != SERVICE_SERVING)
         service->serving_since = now;
-    change(service, SERVICE_SERVING, NULL);
+    change(service, SERVICE_SERVING, nullptr);
 }
 
 void service_hold(struct service *service, const char *reason, struct mono_time now)

@@ -26,8 +26,8 @@ struct closing {
 
 struct service {
     enum service_state state;
-    const char *reason;                              // why there is no own work; NULL while SERVING
-    struct closing closing;                          // continues in any state
+    const char *reason;     // why there is no own work; nullptr while SERVING
+    struct closing closing; // continues in any state
     struct mono_time admitting_since, serving_since; // valid only while admitting or serving
 };
 

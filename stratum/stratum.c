@@ -83,7 +83,7 @@ struct stratum *stratum_new(const struct env *env, const struct stratum_events *
     stratum->now.mono.ms = INT64_MIN;
     stratum->out = buffer_init(OUT_SIZE_MAX);
     stratum->out_spare = buffer_init(OUT_SIZE_MAX);
-    stratum->nowhere = buffer_init_fixed(NULL, 0);
+    stratum->nowhere = buffer_init_fixed(nullptr, 0);
     stratum->payload = buffer_init(V2_FRAME_PAYLOAD_MAX);
     stratum->own = stratum_feed_open(&own);
     stratum->entrance.bans = ban_table_new(env, &stratum->config);
@@ -98,11 +98,11 @@ struct stratum *stratum_new(const struct env *env, const struct stratum_events *
 
 void stratum_free(struct stratum *stratum)
 {
-    if (stratum == NULL)
+    if (stratum == nullptr)
         return;
     recording_free(stratum);
     for (size_t i = 0; i < stratum->slots_count; i++) {
-        if (stratum->slots[i] != NULL)
+        if (stratum->slots[i] != nullptr)
             session_free(stratum->slots[i]);
     }
     resume_expire(stratum, true);
@@ -189,9 +189,9 @@ enum stratum_refusal stratum_connected(struct stratum *stratum, const struct str
     engine_enter(stratum, now);
     stratum->totals.has_seen_nearby |= turned_away_is_nearby(peer);
     enum stratum_refusal refusal = engine_admit(stratum, peer, true);
-    struct session *session = refusal == STRATUM_CONNECTED ? session_open(stratum, peer) : NULL;
+    struct session *session = refusal == STRATUM_CONNECTED ? session_open(stratum, peer) : nullptr;
     recording_note_connection(stratum, peer, refusal, session);
-    if (session != NULL)
+    if (session != nullptr)
         *session_id = session->id;
     else
         engine_count_refusal(stratum, peer, refusal);
@@ -205,7 +205,7 @@ void stratum_receive(struct stratum *stratum, uint64_t id, const void *bytes, si
     engine_prefetch(stratum, id);
     engine_enter(stratum, now);
     struct session *session = engine_session(stratum, id);
-    if (session != NULL && size > 0) {
+    if (session != nullptr && size > 0) {
         if (session->channel.jobs.count > 0)
             memory_prefetch(session->channel.jobs.items[0].job, sizeof(struct job));
         receive_bytes(session, bytes, size);
@@ -218,7 +218,7 @@ void stratum_drained(struct stratum *stratum, uint64_t id, struct now now)
 {
     engine_enter(stratum, now);
     struct session *session = engine_session(stratum, id);
-    if (session != NULL)
+    if (session != nullptr)
         session_drained(session);
     engine_leave(stratum);
 }
@@ -227,7 +227,7 @@ void stratum_disconnected(struct stratum *stratum, uint64_t id, struct now now)
 {
     engine_enter(stratum, now);
     struct session *session = engine_session(stratum, id);
-    if (session != NULL)
+    if (session != nullptr)
         session_end(session, STRATUM_CLOSE_DISCONNECTED);
     engine_leave(stratum);
 }
@@ -246,7 +246,7 @@ static void keep_house(struct stratum *stratum)
 static struct schedule_node *next_due(const struct schedule *schedule, struct mono_time now)
 {
     struct schedule_node *first = schedule_first(schedule);
-    return first != NULL && first->at.ms <= now.ms ? first : NULL;
+    return first != nullptr && first->at.ms <= now.ms ? first : nullptr;
 }
 
 // Miners that have connected together have the same deadlines. A tick of one channel can give a job
@@ -256,12 +256,13 @@ static void tick_some(struct stratum *stratum)
     struct schedule_node *first;
     for (size_t i = 0;
          i < STRATUM_MINERS_PER_TURN && stratum->channels_ended < STRATUM_MINERS_PER_TURN &&
-         (first = next_due(&stratum->schedule, stratum->now.mono)) != NULL;
+         (first = next_due(&stratum->schedule, stratum->now.mono)) != nullptr;
          i++)
         session_tick((struct session *)first);
     uint64_t jobs_end = stratum->totals.jobs_sent + STRATUM_MINERS_PER_TURN;
-    for (size_t i = 0; i < STRATUM_MINERS_PER_TURN && stratum->totals.jobs_sent < jobs_end &&
-                       (first = next_due(&stratum->channels_schedule, stratum->now.mono)) != NULL;
+    for (size_t i = 0;
+         i < STRATUM_MINERS_PER_TURN && stratum->totals.jobs_sent < jobs_end &&
+         (first = next_due(&stratum->channels_schedule, stratum->now.mono)) != nullptr;
          i++)
         channel_tick((struct channel *)first);
 }
@@ -286,12 +287,12 @@ struct mono_time stratum_next_deadline(const struct stratum *stratum)
         return stratum->now.mono;
     const struct schedule_node *first = schedule_first(&stratum->schedule);
     struct mono_time deadline = answers_deadline(stratum);
-    if (first != NULL)
+    if (first != nullptr)
         deadline = mono_min(deadline, first->at);
     const struct schedule_node *channel = schedule_first(&stratum->channels_schedule);
-    if (channel != NULL)
+    if (channel != nullptr)
         deadline = mono_min(deadline, channel->at);
-    if (first != NULL || stratum->parked_count > 0)
+    if (first != nullptr || stratum->parked_count > 0)
         deadline = mono_min(deadline, stratum->housekeeping_at);
     return deadline;
 }
@@ -309,8 +310,8 @@ void stratum_handshaken(struct stratum *stratum, uint64_t id,
 {
     engine_enter(stratum, now);
     struct session *session = engine_session(stratum, id);
-    bool is_waiting = session != NULL && session->protocol == SESSION_GREETED;
-    if (is_waiting && answer == NULL) {
+    bool is_waiting = session != nullptr && session->protocol == SESSION_GREETED;
+    if (is_waiting && answer == nullptr) {
         session_close(session, STRATUM_CLOSE_BUSY);
     } else if (is_waiting) {
         write_bytes(session_out(session), answer, V2_NOISE_ANSWER_SIZE);
@@ -363,10 +364,10 @@ bool stratum_disconnect(struct stratum *stratum, struct channel_id id, struct no
 {
     engine_enter(stratum, now);
     struct channel *channel = engine_channel(stratum, id);
-    if (channel != NULL)
+    if (channel != nullptr)
         channel_end(channel, STRATUM_CLOSE_OPERATOR);
     engine_leave(stratum);
-    return channel != NULL;
+    return channel != nullptr;
 }
 
 size_t stratum_ban(struct stratum *stratum, const struct ip *address, int64_t ms, struct now now)

@@ -30,8 +30,8 @@
 
 struct stratum;
 struct channel;
-// A source of jobs, which receives their shares: a connection to another pool. NULL stands for the
-// feed with the node's own work.
+// A source of jobs, which receives their shares: a connection to another pool. nullptr stands for
+// the feed with the node's own work.
 struct stratum_feed;
 
 // Identifies one miner; 0: none. A connection, which in Stratum V2 can have many miners, has a
@@ -146,7 +146,7 @@ struct stratum_work {
     const uint8_t *prefix; // of the coinbase (node/coin/coinbase.h)
     size_t prefix_size;
     // Work of another pool has its coinbase as received: the prefix, an extranonce of this size,
-    // the suffix. NULL: the coinbase of this pool.
+    // the suffix. nullptr: the coinbase of this pool.
     const uint8_t *suffix;
     size_t suffix_size;
     size_t extranonce_size; // at most COINBASE_EXTRANONCE_SIZE
@@ -212,8 +212,8 @@ struct stratum_share {
 struct stratum_checked_share {
     struct channel_id channel;
     const char *worker;          // the part after the address; "" if none
-    const char *ignored_options; // of all workers of the session; NULL: none
-    const struct script *payout; // NULL if not authorized, or if the session has closed
+    const char *ignored_options; // of all workers of the session; nullptr: none
+    const struct script *payout; // nullptr if not authorized, or if the session has closed
     enum stratum_verdict verdict;
     double difficulty; // the difficulty credited; for a refused share that of its job; 0: unknown
     double hash_difficulty;  // the difficulty that the hash reaches; 0: not hashed
@@ -225,7 +225,7 @@ struct stratum_checked_share {
     uint8_t foreign_percent; // as in struct stratum_session_view
     bool is_grain;
     bool is_block, is_aux_block;
-    const struct stratum_share *share; // set for every accepted share; else NULL
+    const struct stratum_share *share; // set for every accepted share; else nullptr
 };
 
 // What a device was seen to do with a coinbase that is too long for it.
@@ -260,7 +260,7 @@ struct stratum_refused_device {
 
 struct stratum_session_view;
 
-// Every function receives the context first. None may be NULL.
+// Every function receives the context first. None may be nullptr.
 struct stratum_events {
     void *context;
     // Sends bytes to the miner. Returns the number of bytes, from this and earlier calls, that are
@@ -321,7 +321,7 @@ struct stratum_config {
     uint8_t pool_version;  // from 2 on, the extranonce can be in the scriptSig
     const char *pool_name; // shown in messages to miners
     // Each miner then names an address of this chain, with doge=ADDRESS in its password, or gives
-    // these coins up with doge=none. NULL: no merged mining.
+    // these coins up with doge=none. nullptr: no merged mining.
     const struct aux_chain *aux_chain;
     uint32_t version_mask; // offered for version rolling: 1fffe000, or 1fffffe0 (BIP 323)
     // The most extranonce bytes that a miner uses: twelve, or eight if it may also work for other
@@ -419,9 +419,9 @@ struct stratum_feed_events {
     uint64_t (*share_found)(void *context, const struct stratum_share *share);
     // Can follow stratum_feed_close, and must then not use the context.
     void (*work_released)(void *context, void *owner);
-    // A miner has disconnected or changed its feed. Must not call the engine. May be NULL.
+    // A miner has disconnected or changed its feed. Must not call the engine. May be nullptr.
     void (*miner_left)(void *context);
-    // A miner has suggested a difficulty. Must not change the engine. May be NULL.
+    // A miner has suggested a difficulty. Must not change the engine. May be nullptr.
     void (*miner_wished)(void *context);
 };
 // A further feed; stratum_set_work gives it work.
@@ -489,7 +489,7 @@ void stratum_feed_refuse(struct stratum *stratum, struct stratum_feed *feed,
 // only that feed's jobs. It is checked again when it returns. This callback reports such a miner,
 // and returns false if no other pool can take it. It must not call the engine.
 typedef bool stratum_diverter(void *context);
-// With NULL, the default, no miner is diverted.
+// With nullptr, the default, no miner is diverted.
 void stratum_set_diverter(struct stratum *stratum, stratum_diverter *diverter, void *context);
 // No pool serves the diverted miners of this feed. They mine solo, and are not diverted for a
 // while.
@@ -576,7 +576,7 @@ struct stratum_session_view {
     bool is_guest;                   // as in struct stratum_peer
     unsigned split_percent;          // part of its time that a split gives to its feed
     unsigned foreign_percent;        // part that other feeds get now: 0, split_percent or 100
-    const char *split_obstacle;      // why the engine keeps it out of the split; else NULL
+    const char *split_obstacle;      // why the engine keeps it out of the split; else nullptr
     struct stratum_needs needs;
     bool is_diverted;            // see stratum_diverter
     const char *address;         // with port
@@ -587,8 +587,8 @@ struct stratum_session_view {
     const char *worker;          // the part after the address, "" if none
     const char *team;            // "" if none
     unsigned solo_percent;       // part of its time in which it works only for itself
-    const struct script *payout; // NULL before authorization
-    // On the auxiliary chain; NULL before authorization and for a miner that gave it up.
+    const struct script *payout; // nullptr before authorization
+    // On the auxiliary chain; nullptr before authorization and for a miner that gave it up.
     const struct script *aux_payout;
     struct miner_options options; // all that it asked for, to pass them on to another pool
     const char *ignored_options;  // those without effect, as in "c=..., d=abc"; "" if none
@@ -629,7 +629,7 @@ struct stratum_session_line {
     bool is_diverted;
     const struct stratum_peer *peer;
     const char *user_agent, *worker;
-    const struct payee *payee; // NULL before authorization
+    const struct payee *payee; // nullptr before authorization
     const uint64_t *accepted;  // the number of its accepted shares
     struct wall_time connected_at;
     const struct rate *rate;     // of its accepted work (rate.h)
@@ -675,7 +675,7 @@ struct stratum_rebuffs {
     const char *invalid_worker; // the name of one of these, until the next call of the engine
     size_t banned;              // banned by the engine, and still banned
     size_t recent_bans;         // bans within STRATUM_BANNED_MS
-    const char *banned_worker;  // a banned worker, else one not back since its ban, else NULL
+    const char *banned_worker;  // a banned worker, else one not back since its ban, else nullptr
     const char *ban_text;       // a sentence with the reason for that ban; static
     bool invalid_lacks_rolling, banned_lacks_rolling; // STRATUM_ROLLING_ADVICE suits that worker
 };
@@ -690,7 +690,7 @@ struct stratum_turned_away {
     bool has_refused_again, has_invalid_again;
 };
 struct stratum_turned_away stratum_turned_away(const struct stratum *stratum, struct now now);
-// The ban_text of a worker that the engine has recently banned, at `since` or later; else NULL.
+// The ban_text of a worker that the engine has recently banned, at `since` or later; else nullptr.
 const char *stratum_find_ban(const struct stratum *stratum, const struct script *payout,
                              const char *worker, struct wall_time since, struct now now);
 // The node has work for this group again, although its miners may not have returned yet.
@@ -722,7 +722,7 @@ struct stratum_totals {
     uint32_t hashes_pending;
     uint32_t bans;
     bool is_paused;           // miners have no work, or may not connect
-    const char *pause_reason; // why the node has no work of its own; NULL if it has
+    const char *pause_reason; // why the node has no work of its own; nullptr if it has
     double hashrate_1m;
     double hashrate_10m;
     double hashrate_1h;

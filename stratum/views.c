@@ -25,20 +25,20 @@ void views_fill_channel(const struct channel *channel, struct now now,
         .address = session->peer.text,
         .user_agent = session->user_agent,
         .kind = session->kind->name,
-        .protocol = session->v2 != NULL ? "Stratum V2" : "Stratum V1",
+        .protocol = session->v2 != nullptr ? "Stratum V2" : "Stratum V1",
         .user = user->text,
         .worker = user->text + user->worker_at,
         .team = channel->team.name,
         .solo_percent = channel_solo_percent(channel),
-        .payout = channel->is_authorized ? &channel->payee.payout : NULL,
-        .aux_payout = has_aux ? &channel->payee.aux : NULL,
+        .payout = channel->is_authorized ? &channel->payee.payout : nullptr,
+        .aux_payout = has_aux ? &channel->payee.aux : nullptr,
         .options = {.aux = channel->payee.aux,
                     .solo_percent = channel->solo_percent,
                     .team = channel->team,
                     .fixed = channel->wishes.fixed,
                     .start = channel->wishes.start,
                     .min = channel->wishes.min},
-        .ignored_options = channel->ignored_options != NULL ? channel->ignored_options : "",
+        .ignored_options = channel->ignored_options != nullptr ? channel->ignored_options : "",
         .users_count = channel->users.count,
         .is_subscribed = session->is_subscribed,
         .is_authorized = channel->is_authorized,
@@ -81,7 +81,7 @@ bool stratum_find_session(const struct stratum *stratum, struct channel_id id, s
 {
     const struct channel *channel = engine_channel(stratum, id);
     // A connection with channels is no miner itself.
-    if (channel == NULL || (channel->v2 == NULL && channel->session->channels_count > 0))
+    if (channel == nullptr || (channel->v2 == nullptr && channel->session->channels_count > 0))
         return false;
     views_fill_channel(channel, now, view);
     return true;
@@ -103,7 +103,7 @@ static void visit_line(const struct channel *channel, struct now now, stratum_li
         .peer = &channel->session->peer,
         .user_agent = channel->session->user_agent,
         .worker = channel->user.text + channel->user.worker_at,
-        .payee = channel->is_authorized ? &channel->payee : NULL,
+        .payee = channel->is_authorized ? &channel->payee : nullptr,
         .accepted = &channel->shares.accepted,
         .connected_at = {now.wall.ms - (now.mono.ms - channel->opened.ms)},
         .rate = &channel->rate,

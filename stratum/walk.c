@@ -14,14 +14,14 @@
 
 static const struct {
     walk_visitor *visit;
-    void (*end)(struct stratum *stratum); // may be NULL
+    void (*end)(struct stratum *stratum); // may be nullptr
 } tasks[WALK_TASKS_COUNT] = {
-    [WALK_CLOSE] = {service_close_some, NULL},
-    [WALK_BAN] = {session_expel_some, NULL},
-    [WALK_CHOOSE] = {split_choose_some, NULL},
+    [WALK_CLOSE] = {service_close_some, nullptr},
+    [WALK_BAN] = {session_expel_some, nullptr},
+    [WALK_CHOOSE] = {split_choose_some, nullptr},
     [WALK_OFFER] = {offer_queue_some, offer_end_search},
     [WALK_COUNT_RATES] = {balance_count_some, balance_decide},
-    [WALK_SET_RATES] = {balance_set_some, NULL},
+    [WALK_SET_RATES] = {balance_set_some, nullptr},
 };
 
 struct stratum_walk stratum_walk_behind(struct channel_id id)
@@ -51,9 +51,9 @@ void walk_list(const struct stratum *stratum, struct stratum_walk *walk, struct 
     for (; !walk->is_done && walk->slot < stratum->slots_count; walk->slot++) {
         struct session *session = stratum->slots[walk->slot];
         size_t ahead = walk->slot + CHANNELS_AHEAD;
-        if (ahead < stratum->slots_count && stratum->slots[ahead] != NULL)
+        if (ahead < stratum->slots_count && stratum->slots[ahead] != nullptr)
             memory_prefetch(&stratum->slots[ahead]->channels_count, 1);
-        if (session != NULL && !list_session(session, walk->last, step)) {
+        if (session != nullptr && !list_session(session, walk->last, step)) {
             assert(step->count == STRATUM_LINES_AT_ONCE);
             *walk = stratum_walk_behind(step->channels[step->count - 1]->id);
             return;
@@ -79,7 +79,7 @@ static void take_step(struct stratum *stratum, enum walk_task task)
         return;
     *current =
         (struct task_walk){.state = current->state == WALK_DUE_AGAIN ? WALK_RUNNING : WALK_IDLE};
-    if (current->state == WALK_IDLE && tasks[task].end != NULL)
+    if (current->state == WALK_IDLE && tasks[task].end != nullptr)
         tasks[task].end(stratum);
 }
 

@@ -12,7 +12,7 @@ static void announce(struct gossip *gossip, const struct gossip_peer *peer)
         const struct fresh *fresh = &gossip->fresh[i];
         struct seen_entry *entry = gossip_seen_find(gossip->seen, &fresh->id);
         // The peer may have announced it itself in the meantime.
-        if (!peer_set_has(&fresh->to, peer->slot) || entry == NULL ||
+        if (!peer_set_has(&fresh->to, peer->slot) || entry == nullptr ||
             peer_set_has(&entry->has, peer->slot))
             continue;
         memcpy(ids + count * sizeof fresh->id, fresh->id.bytes, sizeof fresh->id);
@@ -28,7 +28,7 @@ static void announce(struct gossip *gossip, const struct gossip_peer *peer)
 static void announce_fresh(struct gossip *gossip)
 {
     for (unsigned i = 0; i < gossip->slots_used && gossip->fresh_count > 0; i++) {
-        if (gossip->slots[i] != NULL)
+        if (gossip->slots[i] != nullptr)
             announce(gossip, gossip->slots[i]);
     }
     gossip->fresh_count = 0;
@@ -40,7 +40,7 @@ static void announce_fresh(struct gossip *gossip)
 static void push(struct gossip *gossip, const struct new_share *share, struct seen_entry *entry,
                  struct peer_set *others)
 {
-    struct peer_message message = {.type = share->body == NULL ? PEER_SHARE : PEER_LINK,
+    struct peer_message message = {.type = share->body == nullptr ? PEER_SHARE : PEER_LINK,
                                    .share = {share->bytes, share->size},
                                    .body = {share->body, share->body_size}};
     bool is_for_all = share->is_own || entry->steps > 0;
@@ -48,9 +48,9 @@ static void push(struct gossip *gossip, const struct new_share *share, struct se
         message.steps = share->is_own ? gossip->steps : entry->steps - 1u;
     struct shared_bytes *bytes = peer_message_pack(&message);
     enum transport_lane lane = share->is_own ? TRANSPORT_LANE_URGENT : TRANSPORT_LANE_SHARE;
-    for (unsigned i = 0; i < gossip->slots_used && bytes != NULL; i++) {
+    for (unsigned i = 0; i < gossip->slots_used && bytes != nullptr; i++) {
         const struct gossip_peer *peer = gossip->slots[i];
-        if (peer == NULL || peer_set_has(&entry->has, i))
+        if (peer == nullptr || peer_set_has(&entry->has, i))
             continue;
         if ((is_for_all || !peer->is_choking_us) &&
             gossip->events.send(gossip->events.context, peer->number, lane, message.type, bytes))
@@ -61,23 +61,23 @@ static void push(struct gossip *gossip, const struct new_share *share, struct se
     shared_bytes_release(bytes);
 }
 
-// Marks the share as announced and returns its entry. NULL if it was announced before.
+// Marks the share as announced and returns its entry. nullptr if it was announced before.
 static struct seen_entry *begin_to_announce(struct gossip *gossip, const struct new_share *share,
                                             struct now now)
 {
     const struct hash256 *id = &share->id;
     struct seen_entry *entry = gossip_seen_find(gossip->seen, id);
-    if (entry == NULL) {
+    if (entry == nullptr) {
         struct peer_set senders = {};
         // No peer can have announced a share that our miners have just found.
         bool was_announced = !share->is_own && gossip_want_arrived(gossip, id, &senders);
         entry = gossip_seen_add(gossip->seen, id);
         entry->has = senders;
         if (was_announced) // a copy had waited for a missing object
-            gossip_rank_first(gossip, NULL, entry, &senders, now);
+            gossip_rank_first(gossip, nullptr, entry, &senders, now);
     }
     if (entry->is_announced)
-        return NULL;
+        return nullptr;
     entry->is_announced = true;
     return entry;
 }
@@ -88,7 +88,7 @@ void gossip_announce(struct gossip *gossip, const struct new_share *share, struc
     if (gossip->is_quiet && !share->is_own)
         return;
     struct seen_entry *entry = begin_to_announce(gossip, share, now);
-    if (entry == NULL)
+    if (entry == nullptr)
         return;
     gossip->stats.shares_sent++;
     push(gossip, share, entry, &others);
@@ -135,7 +135,7 @@ void gossip_announce_requested(struct gossip *gossip, const struct gossip_peer *
     for (size_t i = 0; i < peer_ids_count(ids); i++) {
         struct hash256 id = peer_id_at(ids, i);
         struct seen_entry *entry = gossip_seen_find(gossip->seen, &id);
-        if (entry != NULL && peer_set_has(&entry->offered, peer->slot))
+        if (entry != nullptr && peer_set_has(&entry->offered, peer->slot))
             answer(gossip, peer, &id, entry);
     }
 }
@@ -149,7 +149,7 @@ void gossip_disk_answered(struct gossip *gossip)
     for (size_t i = 0; i < count; i++) {
         const struct late_want want = gossip->late[i];
         struct seen_entry *entry = gossip_seen_find(gossip->seen, &want.id);
-        if (entry != NULL && gossip->numbers[want.slot] == want.peer)
+        if (entry != nullptr && gossip->numbers[want.slot] == want.peer)
             answer(gossip, gossip->slots[want.slot], &want.id, entry);
     }
 }

@@ -26,7 +26,7 @@
 
 struct relayed_copy {
     struct peer_set has;
-    struct shared_bytes *unsent; // NULL: sent to all peers
+    struct shared_bytes *unsent; // nullptr: sent to all peers
     struct mono_time patience;   // deadline of the connection that got it last
     size_t slow_count;           // connections that were too slow to wait for
     unsigned first_slot;         // slot of the first receiver
@@ -57,15 +57,15 @@ static struct gossip_block *find_block(const struct gossip *gossip, const struct
 {
     for (size_t i = 0; i < GOSSIP_BLOCKS_MAX; i++) {
         struct gossip_block *entry = gossip->blocks[coin].entries[i];
-        if (entry != NULL && hash_equal(&entry->id, id))
+        if (entry != nullptr && hash_equal(&entry->id, id))
             return entry;
     }
-    return NULL;
+    return nullptr;
 }
 
 static void free_block(struct gossip_block *entry)
 {
-    for (size_t i = 0; entry != NULL && i < entry->relayed_count; i++)
+    for (size_t i = 0; entry != nullptr && i < entry->relayed_count; i++)
         shared_bytes_release(entry->relayed[i].unsent);
     free(entry);
 }
@@ -89,7 +89,7 @@ static unsigned best_relay(const struct gossip *gossip)
     uint64_t most = 0;
     for (unsigned i = 0; i < gossip->slots_used; i++) {
         const struct gossip_peer *peer = gossip->slots[i];
-        if (peer != NULL && peer->first_deliveries > most) {
+        if (peer != nullptr && peer->first_deliveries > most) {
             most = peer->first_deliveries;
             best = i;
         }
@@ -107,7 +107,7 @@ static void relay(struct gossip *gossip, struct gossip_block *entry,
                                   .first_slot = first_slot,
                                   .sent_at = MONO_NEVER};
     for (unsigned i = 0; i < gossip->slots_used; i++) {
-        if (gossip->slots[i] != NULL)
+        if (gossip->slots[i] != nullptr)
             peer_set_add(&copy->present, i);
     }
     gossip_due(gossip, now.mono);
@@ -117,14 +117,14 @@ enum found gossip_block_is_awaited(struct gossip *gossip, const struct gossip_pe
                                    const struct hash256 *id, enum coin coin)
 {
     struct gossip_block *entry = find_block(gossip, id, coin);
-    if (entry != NULL && entry->is_final) {
+    if (entry != nullptr && entry->is_final) {
         // With several copies it is not known which one the peer has.
         if (entry->relayed_count == 1)
             peer_set_add(&entry->relayed[0].has, peer->slot);
         return FOUND_NO;
     }
-    if (entry != NULL && (entry->received[peer->slot] == RELAYED_MAX ||
-                          entry->submitted_count >= SUBMITTED_MAX / (peer->we_choke ? 2 : 1)))
+    if (entry != nullptr && (entry->received[peer->slot] == RELAYED_MAX ||
+                             entry->submitted_count >= SUBMITTED_MAX / (peer->we_choke ? 2 : 1)))
         return FOUND_NO;
     // An old block, or one on another tip of the auxiliary chain, is no fault: daemons differ.
     return gossip->chain->awaits_block(gossip->chain->context, id, coin);
@@ -179,7 +179,7 @@ bool gossip_block_receive(struct gossip *gossip, const struct gossip_peer *peer,
     if (copy == CHAIN_COPY_WRONG || copy == CHAIN_COPY_LATER)
         return copy == CHAIN_COPY_LATER;
     struct gossip_block *entry = find_block(gossip, id, block.coin);
-    if (entry == NULL)
+    if (entry == nullptr)
         entry = add_block(gossip, id, block.coin);
     entry->received[peer->slot]++; // also limits altered copies, which bring no penalty
     if (copy == CHAIN_COPY_ALTERED)
@@ -200,7 +200,7 @@ void gossip_announce_block(struct gossip *gossip, const struct new_share *share,
     };
     // The share goes first, so that peers can validate it before the megabytes arrive.
     gossip_announce(gossip, share, now);
-    if (find_block(gossip, &share->id, block->coin) != NULL)
+    if (find_block(gossip, &share->id, block->coin) != nullptr)
         return;
     struct gossip_block *entry = add_block(gossip, &share->id, block->coin);
     entry->is_final = true;
@@ -215,7 +215,7 @@ static bool probe_uplink(struct gossip *gossip, struct relayed_copy *copy, struc
     bool are_all_late = true;
     for (unsigned i = 0; i < gossip->slots_used; i++) {
         const struct gossip_peer *peer = gossip->slots[i];
-        if (peer == NULL || (peer->round_trip_ms < LOCAL_MS && peer_set_has(&copy->has, i)))
+        if (peer == nullptr || (peer->round_trip_ms < LOCAL_MS && peer_set_has(&copy->has, i)))
             continue;
         enum gossip_pong pong = events->ping(events->context, peer->number, now);
         if (pong == GOSSIP_PONG_QUICK && copy->has_pinged)
@@ -256,7 +256,7 @@ static bool may_send_block(struct gossip *gossip, const struct gossip_block *ent
     }
     if (copy->unsent->references_count > 1 + copy->slow_count + small_count)
         return false;
-    if (small_count > 0 || gossip->events.ping == NULL)
+    if (small_count > 0 || gossip->events.ping == nullptr)
         return true;
     // The last copy may still be in the socket or the router, or be slow because of our own line.
     int64_t waited_ms = now.mono.ms - copy->sent_at.ms;
@@ -291,7 +291,7 @@ static bool send_copies(struct gossip *gossip, const struct gossip_block *entry,
         unsigned i = (copy->first_slot + n) % slots;
         const struct gossip_peer *peer = gossip->slots[i];
         bool is_first_round = n < slots;
-        if (peer == NULL || peer_set_has(&copy->has, i) ||
+        if (peer == nullptr || peer_set_has(&copy->has, i) ||
             peer_set_has(&copy->present, i) != is_first_round)
             continue;
         if (!may_send_block(gossip, entry, copy, now))
@@ -307,22 +307,22 @@ static void send_block(struct gossip *gossip, struct gossip_block *entry, struct
     const struct network_chain *chain = gossip->chain;
     // When the daemon's tip moves on, the pauses end, but the remaining copies are still sent. The
     // new tip may be our own block, on a daemon that is cut off from its network.
-    entry->is_accepted = entry->coin == COIN_OWN && chain->is_daemon_tip != NULL &&
+    entry->is_accepted = entry->coin == COIN_OWN && chain->is_daemon_tip != nullptr &&
                          chain->is_daemon_tip(chain->context, &entry->id);
     if (send_copies(gossip, entry, copy, now)) {
         gossip_due(gossip, mono_after(now.mono, BLOCK_LOOK_MS));
         return;
     }
     shared_bytes_release(copy->unsent);
-    copy->unsent = NULL;
+    copy->unsent = nullptr;
 }
 
 static void send_blocks(struct gossip *gossip, enum coin coin, struct now now)
 {
     for (size_t i = 0; i < GOSSIP_BLOCKS_MAX; i++) {
         struct gossip_block *entry = gossip->blocks[coin].entries[i];
-        for (size_t k = 0; entry != NULL && k < entry->relayed_count; k++) {
-            if (entry->relayed[k].unsent != NULL)
+        for (size_t k = 0; entry != nullptr && k < entry->relayed_count; k++) {
+            if (entry->relayed[k].unsent != nullptr)
                 send_block(gossip, entry, &entry->relayed[k], now);
         }
     }
@@ -336,7 +336,7 @@ void gossip_block_flush(struct gossip *gossip, struct now now)
 
 static void forget_slot(struct gossip_block *entry, unsigned slot)
 {
-    if (entry == NULL)
+    if (entry == nullptr)
         return;
     entry->received[slot] = 0;
     peer_set_remove(&entry->sources, slot);
@@ -364,11 +364,11 @@ void gossip_block_free_all(struct gossip *gossip)
 
 static size_t memory_of(const struct gossip_block *entry)
 {
-    if (entry == NULL)
+    if (entry == nullptr)
         return 0;
     size_t memory = sizeof *entry;
     for (size_t i = 0; i < entry->relayed_count; i++)
-        memory += entry->relayed[i].unsent != NULL ? entry->relayed[i].unsent->size : 0;
+        memory += entry->relayed[i].unsent != nullptr ? entry->relayed[i].unsent->size : 0;
     return memory;
 }
 

@@ -109,7 +109,7 @@ struct network_chain {
     void (*tip)(void *context, struct chain_tip *tip);
     bool (*has_share)(void *context, const struct hash256 *id); // true for a valid share
     bool (*has_link)(void *context, const struct hash256 *id);  // valid as a link, or the pool id
-    // Whether the id is a link of the best chain below chain_tip.oldest. If NULL, no id is.
+    // Whether the id is a link of the best chain below chain_tip.oldest. If nullptr, no id is.
     enum found (*is_old_link)(void *context, const struct hash256 *id);
     bool (*has_header)(void *context, const struct hash256 *id);
     // Append the bytes of a valid stored object. Only links have a body.
@@ -125,13 +125,13 @@ struct network_chain {
     enum chain_copy (*check_block)(void *context, const struct hash256 *share_id,
                                    const struct chain_block *block);
     // Whether to submit a block without a share to our daemon now: it is empty, recent, has enough
-    // work, and was not submitted a moment ago. If so, sets *id to its id. May be NULL.
+    // work, and was not submitted a moment ago. If so, sets *id to its id. May be nullptr.
     bool (*admit_empty_block)(void *context, const struct chain_block *block, struct hash256 *id,
                               struct now now);
     // Whether a valid share is a block of this coin that our daemon may lack. Other blocks are not
     // received.
     enum found (*awaits_block)(void *context, const struct hash256 *share_id, enum coin coin);
-    // Whether this block of the pool's own coin is the tip of our working daemon. May be NULL.
+    // Whether this block of the pool's own coin is the tip of our working daemon. May be nullptr.
     bool (*is_daemon_tip)(void *context, const struct hash256 *id);
     // A body without its share, charged to the source until a share uses it. is_sync: as in struct
     // share_arrival.
@@ -144,7 +144,7 @@ struct network_chain {
     enum verdict (*add_headers)(void *context, uint32_t source, const uint8_t *headers,
                                 size_t count, struct now now);
     void (*forget_source)(void *context, uint32_t source);
-    // Drops what was added with is_sync and still waits. NULL: nothing waits.
+    // Drops what was added with is_sync and still waits. nullptr: nothing waits.
     void (*forget_fetched)(void *context);
 
     // Up to CHAIN_LOCATOR_MAX ids of the best chain of links, or of headers: newest first, with
@@ -153,7 +153,7 @@ struct network_chain {
     size_t (*link_locator)(void *context, uint32_t oldest, struct hash256 *ids);
     size_t (*header_locator)(void *context, struct hash256 *ids);
     // Headers after the newest locator id on the branch that ends in `wanted`, or on the best chain
-    // if it is NULL, oldest first. Without a common header, they begin at the anchor. None if
+    // if it is nullptr, oldest first. Without a common header, they begin at the anchor. None if
     // `wanted` is unknown; it may be stale, as shares on it are still credited. After FOUND_LATER,
     // out has the headers read so far.
     enum found (*headers_after)(void *context, const struct hash256 *wanted,
@@ -166,10 +166,11 @@ struct network_chain {
                               struct hash256 *from, struct buffer *out);
 
     // Writes the ids of valid shares that the best chain has not credited but still can, and
-    // returns their number. Each share follows the shares that it refers to. May be NULL.
+    // returns their number. Each share follows the shares that it refers to. May be nullptr.
     size_t (*loose)(void *context, struct hash256 *ids, size_t count_max);
 
-    // Begins a proof after this link, in answer to the last locator. NULL if none can begin there.
+    // Begins a proof after this link, in answer to the last locator. nullptr if none can begin
+    // there.
     struct chain_proof *(*proof_new)(void *context, const struct hash256 *from);
     enum chain_proof_result (*proof_step)(struct chain_proof *proof, const uint8_t *skeleton,
                                           size_t size, struct chain_proof_state *state);
@@ -179,38 +180,38 @@ struct network_chain {
     enum found (*proof_accept)(void *context, const struct chain_proof *proof,
                                struct chain_plan *plan, struct now now);
     // The state of the fetch. A chain that was fetched beside the own chain replaces it in this
-    // call. If NULL, the fetch is done when the own tip has the proven work.
+    // call. If nullptr, the fetch is done when the own tip has the proven work.
     enum chain_fetch (*proof_fetched)(struct chain_proof *proof, struct now now);
     // The proven link at a height, from < height <= tip's. False outside this range.
     bool (*proof_link)(const struct chain_proof *proof, uint32_t height, struct hash256 *id);
 
     // If the share's anchor is not a link of the proven chain, sets *id to it and returns true. The
-    // anchor's body must then be fetched too. May be NULL.
+    // anchor's body must then be fetched too. May be nullptr.
     bool (*side_anchor)(const struct chain_proof *proof, const struct bytes_view *share,
                         struct hash256 *id);
     // Reports that the proven link at this height does not become valid, although most peers serve
     // it. This node's data may be wrong or incomplete, so the next fetch starts from the base.
-    // Returns false if that would not help. NULL counts as false.
+    // Returns false if that would not help. nullptr counts as false.
     bool (*proof_stuck)(struct chain_proof *proof, uint32_t height, struct now now);
     // False while the chain accepts shares whose coinbases it cannot check, and until later shares
-    // have confirmed them. NULL counts as true.
+    // have confirmed them. nullptr counts as true.
     bool (*is_confirmed)(void *context);
 
-    // The recent work of an own tip, counted at another level of the coin. NULL: work is
+    // The recent work of an own tip, counted at another level of the coin. nullptr: work is
     // cumulative.
     void (*work_at)(void *context, const struct chain_tip *tip, uint32_t level, struct u256 *work);
     // Like work_at, for the last proven link. False if the proof does not reach back far enough.
     bool (*proof_work)(const struct chain_proof *proof, uint32_t level, struct u256 *work);
 
     // Starts to compute the proof of work of a header that will be added soon. Returns a number for
-    // is_ready. NULL if the chain needs neither function.
+    // is_ready. nullptr if the chain needs neither function.
     uint64_t (*hash_ahead)(void *context, const uint8_t *header);
     // Whether the hashes up to this number are computed, the disk keeps up with more data, and no
     // added object waits for the disk.
     bool (*is_ready)(void *context, uint64_t hashes);
 
     // Whether the share was credited recently and carries this node_tag, which proves that the node
-    // mines (docs/protocol/wire.md, Node record). NULL: never.
+    // mines (docs/protocol/wire.md, Node record). nullptr: never.
     enum found (*proves_work)(void *context, const struct hash256 *id, const uint8_t node_tag[16]);
 
     // Returns up to count_max, at most CHAIN_LACKING_MAX, ids of missing objects, each with the
@@ -219,7 +220,7 @@ struct network_chain {
     size_t (*lacking)(void *context, enum missing_kind kind, struct hash256 *ids, uint32_t *sources,
                       size_t count_max);
     // Like `lacking`, but for a link that was added with is_sync, and for all waiting objects that
-    // were added with is_sync. May be NULL if nothing ever waits.
+    // were added with is_sync. May be nullptr if nothing ever waits.
     size_t (*link_lacking)(void *context, const struct link_lack *wanted, struct hash256 *ids,
                            uint32_t *sources, size_t count_max);
 };

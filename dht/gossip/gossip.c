@@ -35,11 +35,11 @@ static void free_peer(struct gossip_peer *peer)
 
 void gossip_free(struct gossip *gossip)
 {
-    if (gossip == NULL)
+    if (gossip == nullptr)
         return;
     gossip_want_forget_all(gossip);
     for (unsigned i = 0; i < gossip->slots_used; i++) {
-        if (gossip->slots[i] != NULL)
+        if (gossip->slots[i] != nullptr)
             free_peer(gossip->slots[i]);
     }
     gossip_block_free_all(gossip);
@@ -75,8 +75,8 @@ bool gossip_send(struct gossip *gossip, const struct gossip_peer *peer, enum tra
                  const struct peer_message *message)
 {
     struct shared_bytes *bytes = peer_message_pack(message);
-    bool is_sent = bytes != NULL && gossip->events.send(gossip->events.context, peer->number, lane,
-                                                        message->type, bytes);
+    bool is_sent = bytes != nullptr && gossip->events.send(gossip->events.context, peer->number,
+                                                           lane, message->type, bytes);
     shared_bytes_release(bytes);
     return is_sent;
 }
@@ -87,7 +87,7 @@ static struct gossip_peer *find_peer(const struct gossip *gossip, uint32_t numbe
         if (gossip->numbers[i] == number)
             return gossip->slots[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 // A free slot that no entry refers to any more. Clearing the references walks all seen ids, so it
@@ -96,7 +96,7 @@ static unsigned take_slot(struct gossip *gossip)
 {
     for (;;) {
         for (unsigned i = 0; i < PEER_SET_SLOTS; i++) {
-            if (gossip->slots[i] == NULL && !peer_set_has(&gossip->dirty, i))
+            if (gossip->slots[i] == nullptr && !peer_set_has(&gossip->dirty, i))
                 return i;
         }
         assert(!peer_set_is_empty(&gossip->dirty));
@@ -108,7 +108,7 @@ static unsigned take_slot(struct gossip *gossip)
 
 bool gossip_peer_opened(struct gossip *gossip, uint32_t number)
 {
-    assert(number != 0 && find_peer(gossip, number) == NULL);
+    assert(number != 0 && find_peer(gossip, number) == nullptr);
     if (gossip->peers_count == GOSSIP_PEERS_MAX)
         return false;
     struct gossip_peer *peer = memory_new(1, sizeof *peer);
@@ -127,9 +127,9 @@ bool gossip_peer_opened(struct gossip *gossip, uint32_t number)
 void gossip_peer_closed(struct gossip *gossip, uint32_t number, struct now now)
 {
     struct gossip_peer *peer = find_peer(gossip, number);
-    if (peer == NULL)
+    if (peer == nullptr)
         return;
-    gossip->slots[peer->slot] = NULL;
+    gossip->slots[peer->slot] = nullptr;
     gossip->numbers[peer->slot] = 0;
     gossip->peers_count--;
     peer_set_add(&gossip->dirty, peer->slot);
@@ -145,7 +145,7 @@ void gossip_peer_closed(struct gossip *gossip, uint32_t number, struct now now)
 void gossip_peer_round_trip(struct gossip *gossip, uint32_t number, uint32_t ms)
 {
     struct gossip_peer *peer = find_peer(gossip, number);
-    if (peer == NULL || ms == 0)
+    if (peer == nullptr || ms == 0)
         return;
     peer->round_trip_ms = ms;
     peer->has_round_trip = true;
@@ -175,7 +175,7 @@ static void duplicate(struct gossip *gossip, struct gossip_peer *peer, struct se
 {
     peer->duplicates++;
     peer->is_last = false;
-    if (entry == NULL)
+    if (entry == nullptr)
         return;
     seen_entry_has(entry, peer->slot);
     gossip_rank_sent(gossip, peer, entry, true, now);
@@ -219,7 +219,7 @@ static enum verdict take_share(struct gossip *gossip, struct gossip_peer *peer,
     const struct network_chain *chain = gossip->chain;
     bool is_link = message->type == PEER_LINK;
     struct seen_entry *seen = gossip_seen_find(gossip->seen, id);
-    bool is_here = seen != NULL || chain->has_share(chain->context, id);
+    bool is_here = seen != nullptr || chain->has_share(chain->context, id);
     if (is_here && !(is_link && !chain->has_link(chain->context, id))) {
         duplicate(gossip, peer, seen, now);
         return VERDICT_VALID;
@@ -228,7 +228,7 @@ static enum verdict take_share(struct gossip *gossip, struct gossip_peer *peer,
         .source = peer->number,
         .bytes = message->share.data,
         .size = message->share.size,
-        .body = is_link ? message->body.data : NULL,
+        .body = is_link ? message->body.data : nullptr,
         .body_size = is_link ? message->body.size : 0,
         .id = id,
     };
@@ -285,7 +285,7 @@ enum verdict gossip_receive(struct gossip *gossip, uint32_t number,
 {
     struct gossip_peer *peer = find_peer(gossip, number);
     enum verdict verdict = VERDICT_IGNORED;
-    if (peer == NULL)
+    if (peer == nullptr)
         return verdict;
     if (message->type == PEER_CHOKE || message->type == PEER_UNCHOKE)
         peer->is_choking_us = message->type == PEER_CHOKE;
@@ -306,7 +306,7 @@ bool gossip_awaits_block(struct gossip *gossip, uint32_t number, const struct ha
 {
     const struct gossip_peer *peer = find_peer(gossip, number);
     // FOUND_LATER counts as yes: the disk can return the share while the block is being received.
-    return peer != NULL && !gossip->is_quiet &&
+    return peer != nullptr && !gossip->is_quiet &&
            gossip_block_is_awaited(gossip, peer, id, coin) != FOUND_NO;
 }
 
@@ -349,7 +349,7 @@ struct mono_time gossip_next_deadline(const struct gossip *gossip)
 bool gossip_peer(const struct gossip *gossip, uint32_t number, struct gossip_peer_view *view)
 {
     const struct gossip_peer *peer = find_peer(gossip, number);
-    if (peer == NULL)
+    if (peer == nullptr)
         return false;
     *view = (struct gossip_peer_view){
         .we_choke = peer->we_choke,
@@ -371,7 +371,7 @@ void gossip_stats(const struct gossip *gossip, struct gossip_stats *stats)
     stats->memory += gossip_seen_memory(gossip->ignored);
     for (unsigned i = 0; i < gossip->slots_used; i++) {
         const struct gossip_peer *peer = gossip->slots[i];
-        if (peer == NULL)
+        if (peer == nullptr)
             continue;
         stats->wants_in_flight += peer->wants_count;
         stats->memory += sizeof *peer + peer->wants_capacity * sizeof *peer->wants;

@@ -60,7 +60,7 @@ struct gossip_events {
     // On Litecoin, several different copies of one block may come.
     void (*block_arrived)(void *context, const struct hash256 *id, const struct chain_block *block);
     // Returns the state of the peer's latest ping, and sends another if that one is answered.
-    // NULL: the up-link is never full.
+    // nullptr: the up-link is never full.
     enum gossip_pong (*ping)(void *context, uint32_t peer, struct now now);
 };
 

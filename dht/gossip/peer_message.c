@@ -207,22 +207,22 @@ static_assert(CHAIN_BODY_MAX + HASH_SIZE + ENVELOPE_SIZE_MAX <= PEER_ANSWER_BYTE
               "an answer has room for what it must be able to bring");
 static_assert(PEER_HELLO == TRANSPORT_TYPE_MIN, "types below are the connection's own");
 
-// NULL for unknown types.
+// nullptr for unknown types.
 static const struct shape *find_shape(unsigned type)
 {
-    return type >= PEER_HELLO && type < PEER_TYPES_END ? &shapes[type] : NULL;
+    return type >= PEER_HELLO && type < PEER_TYPES_END ? &shapes[type] : nullptr;
 }
 
 const char *peer_message_label(enum peer_message_type type)
 {
     const struct shape *shape = find_shape(type);
-    return shape == NULL ? "unknown" : shape->label;
+    return shape == nullptr ? "unknown" : shape->label;
 }
 
 enum peer_message_type peer_message_answer(enum peer_message_type request)
 {
     const struct shape *shape = find_shape(request);
-    return shape == NULL || shape->answer == 0 ? PEER_TYPES_END : shape->answer;
+    return shape == nullptr || shape->answer == 0 ? PEER_TYPES_END : shape->answer;
 }
 
 size_t peer_message_tokens(enum peer_message_type type, size_t size)
@@ -247,7 +247,7 @@ enum coin peer_block_coin(enum peer_message_type type)
 bool peer_answer_is_full(const struct peer_message *answer)
 {
     const struct shape *shape = find_shape(answer->type);
-    assert(shape != NULL && shape->item_prefix != 0);
+    assert(shape != nullptr && shape->item_prefix != 0);
     size_t item = shape->item_prefix + shape->item_size_max + HASH_SIZE;
     return answer->items.size + answer->ids.size + item + PEER_ANSWER_OVERHEAD >
            PEER_ANSWER_BYTES_MAX;
@@ -258,15 +258,15 @@ const uint8_t *peer_item_header(enum peer_message_type type, const struct bytes_
     // From protocol version 2 on, shares have flags between the version and the header.
     bool has_flags = type == PEER_SHARES && item->size > 0 && item->data[0] != 1;
     size_t offset = type == PEER_HEADERS ? 0 : has_flags ? 2 : 1;
-    return item->size < offset + CHAIN_HEADER_SIZE ? NULL : item->data + offset;
+    return item->size < offset + CHAIN_HEADER_SIZE ? nullptr : item->data + offset;
 }
 
 bool peer_share_id(const struct bytes_view *share, struct hash256 *id)
 {
     const uint8_t *header = peer_item_header(PEER_SHARES, share);
-    if (header != NULL)
+    if (header != nullptr)
         sha256d_80(header, id);
-    return header != NULL;
+    return header != nullptr;
 }
 
 const char *peer_bye_text(enum peer_bye reason)
@@ -293,7 +293,7 @@ const char *peer_bye_text(enum peer_bye reason)
 size_t peer_message_size_max(uint8_t type)
 {
     const struct shape *shape = find_shape(type);
-    return shape == NULL ? 0 : shape->size_max + ENVELOPE_SIZE_MAX;
+    return shape == nullptr ? 0 : shape->size_max + ENVELOPE_SIZE_MAX;
 }
 
 size_t peer_ids_count(const struct bytes_view *ids)
@@ -327,7 +327,7 @@ static bool next_item(const struct shape *shape, const struct bytes_view *items,
 bool peer_item_next(const struct peer_message *message, size_t *offset, struct bytes_view *item)
 {
     const struct shape *shape = find_shape(message->type);
-    assert(shape != NULL && shape->items_max > 0);
+    assert(shape != nullptr && shape->items_max > 0);
     return *offset < message->items.size && next_item(shape, &message->items, offset, item);
 }
 
@@ -344,7 +344,7 @@ size_t peer_items_count(const struct peer_message *message)
 void peer_item_write(enum peer_message_type type, const void *data, size_t size, struct buffer *out)
 {
     const struct shape *shape = find_shape(type);
-    assert(shape != NULL && size > 0 && size <= shape->item_size_max);
+    assert(shape != nullptr && size > 0 && size <= shape->item_size_max);
     assert(shape->item_prefix != 0 || size == shape->item_size_max);
     if (shape->item_prefix == 2)
         write_u16(out, (uint16_t)size);
@@ -398,7 +398,7 @@ void peer_message_encode(const struct peer_message *message, struct buffer *out)
 {
     const struct shape *shape = find_shape(message->type);
     msgpack_packer packer;
-    assert(shape != NULL);
+    assert(shape != nullptr);
     size_t count = 0;
     while (shape->elements[count] != ELEMENT_END &&
            (shape->elements[count] != ELEMENT_STEPS || message->steps != 0))
@@ -411,7 +411,7 @@ void peer_message_encode(const struct peer_message *message, struct buffer *out)
 
 struct shared_bytes *peer_message_pack(const struct peer_message *message)
 {
-    struct shared_bytes *bytes = NULL;
+    struct shared_bytes *bytes = nullptr;
     struct buffer out = buffer_init(peer_message_size_max((uint8_t)message->type));
     peer_message_encode(message, &out);
     if (!out.failed)
@@ -481,8 +481,8 @@ bool peer_message_decode(uint8_t type, const void *data, size_t size, struct pee
     size_t used;
     uint32_t count;
     memset(message, 0, sizeof *message);
-    if (shape == NULL || size > peer_message_size_max(type) || !envelope_check(data, size, &used) ||
-        used != size || !envelope_read_array(&reader, &count))
+    if (shape == nullptr || size > peer_message_size_max(type) ||
+        !envelope_check(data, size, &used) || used != size || !envelope_read_array(&reader, &count))
         return false;
     message->type = (enum peer_message_type)type;
     for (size_t i = 0; shape->elements[i] != ELEMENT_END; i++) {

@@ -136,7 +136,7 @@ struct peer_message {
 
 // Appends the payload of a message, which must respect the limits above.
 void peer_message_encode(const struct peer_message *message, struct buffer *out);
-// Encodes a message into new bytes that several connections can send. NULL if it is too large.
+// Encodes a message into new bytes that several connections can send. nullptr if it is too large.
 struct shared_bytes *peer_message_pack(const struct peer_message *message);
 // False if the message is malformed or of unknown type. Checks every item of its sequences.
 bool peer_message_decode(uint8_t type, const void *data, size_t size, struct peer_message *message);
@@ -156,7 +156,7 @@ struct hash256 peer_id_at(const struct bytes_view *ids, size_t i);
 // 0; false at the end.
 bool peer_item_next(const struct peer_message *message, size_t *offset, struct bytes_view *item);
 size_t peer_items_count(const struct peer_message *message);
-// The block header in an item of HEADERS, LINKS or SHARES; NULL if the item is too short.
+// The block header in an item of HEADERS, LINKS or SHARES; nullptr if the item is too short.
 const uint8_t *peer_item_header(enum peer_message_type type, const struct bytes_view *item);
 // The id of a share: the double SHA-256 of its header, on every chain (docs/protocol/protocol.md,
 // section 0). False if the share is too short to contain a header.

@@ -29,7 +29,7 @@ static void settle(const struct gossip *gossip, struct recent *recent)
 {
     for (unsigned i = 0; i < gossip->slots_used && recent->sequence != 0; i++) {
         struct gossip_peer *peer = gossip->slots[i];
-        if (peer != NULL && (int32_t)(recent->sequence - peer->opened_sequence) > 0 &&
+        if (peer != nullptr && (int32_t)(recent->sequence - peer->opened_sequence) > 0 &&
             !peer_set_has(&recent->senders, i))
             add_sample(peer, GOSSIP_SILENT_MS);
     }
@@ -58,7 +58,7 @@ static size_t sort_peers(const struct gossip *gossip, struct gossip_peer **sorte
     size_t count = 0;
     for (unsigned i = 0; i < gossip->slots_used; i++) {
         struct gossip_peer *peer = gossip->slots[i];
-        if (peer == NULL)
+        if (peer == nullptr)
             continue;
         size_t at = count++;
         for (; at > 0 && is_faster(peer, sorted[at - 1]); at--)
@@ -86,7 +86,7 @@ void gossip_rank_opened(struct gossip *gossip, struct gossip_peer *peer)
 {
     size_t unchoked = 0;
     for (unsigned i = 0; i < gossip->slots_used; i++)
-        unchoked += gossip->slots[i] != NULL && !gossip->slots[i]->we_choke;
+        unchoked += gossip->slots[i] != nullptr && !gossip->slots[i]->we_choke;
     peer->opened_sequence = gossip->sequence;
     peer->delay = GOSSIP_SILENT_MS * DELAY_UNIT;
     if (unchoked > UNCHOKED_COUNT)
@@ -123,10 +123,10 @@ void gossip_rank_first(struct gossip *gossip, struct gossip_peer *deliverer,
     settle(gossip, recent);
     *recent = (struct recent){.sequence = gossip->sequence, .first = now.mono};
     entry->sequence = gossip->sequence;
-    if (deliverer != NULL)
+    if (deliverer != nullptr)
         gossip_rank_sent(gossip, deliverer, entry, true, now);
     for (unsigned i = 0; i < gossip->slots_used; i++) {
-        if (peer_set_has(senders, i) && gossip->slots[i] != NULL)
+        if (peer_set_has(senders, i) && gossip->slots[i] != nullptr)
             gossip_rank_sent(gossip, gossip->slots[i], entry, false, now);
     }
     if (gossip->sequence - gossip->ranked_sequence < GOSSIP_RANK_SHARES)

@@ -17,8 +17,8 @@ static struct relay_item *remove_first(struct relay_queue *queue, struct relay_l
 {
     struct relay_item *first = list->first;
     list->first = first->next;
-    if (list->first == NULL)
-        list->last = NULL;
+    if (list->first == nullptr)
+        list->last = nullptr;
     list->bytes -= first->size;
     queue->bytes -= first->size;
     return first;
@@ -27,7 +27,7 @@ static struct relay_item *remove_first(struct relay_queue *queue, struct relay_l
 void relay_queue_clear(struct relay_queue *queue)
 {
     for (unsigned rank = 0; rank < RELAY_RANKS_COUNT; rank++) {
-        while (queue->lists[rank].first != NULL)
+        while (queue->lists[rank].first != nullptr)
             free(remove_first(queue, &queue->lists[rank]));
     }
 }
@@ -35,8 +35,8 @@ void relay_queue_clear(struct relay_queue *queue)
 static const uint8_t *copy(uint8_t **at, const uint8_t *bytes, size_t size)
 {
     uint8_t *start = *at;
-    if (bytes == NULL)
-        return NULL;
+    if (bytes == nullptr)
+        return nullptr;
     memcpy(start, bytes, size);
     *at += size;
     return start;
@@ -44,20 +44,20 @@ static const uint8_t *copy(uint8_t **at, const uint8_t *bytes, size_t size)
 
 static enum relay_rank rank_of(const struct relay_item *item)
 {
-    if (item->block.data != NULL)
+    if (item->block.data != nullptr)
         return RELAY_BLOCK;
     if (item->share.is_own)
         return RELAY_OWN;
-    return item->share.body != NULL ? RELAY_LINK : RELAY_GRAIN;
+    return item->share.body != nullptr ? RELAY_LINK : RELAY_GRAIN;
 }
 
 static struct relay_item *item_new(const struct new_share *share, const struct chain_block *block)
 {
     size_t size = sizeof(struct relay_item) + share->size + share->body_size + block->size;
-    struct relay_item *item = memory_resize(NULL, 1, size);
+    struct relay_item *item = memory_resize(nullptr, 1, size);
     *item = (struct relay_item){.share = *share, .block = *block, .size = size};
     uint8_t *at = item->data;
-    item->share.share = NULL; // borrowed for the call only
+    item->share.share = nullptr; // borrowed for the call only
     item->share.bytes = copy(&at, share->bytes, share->size);
     item->share.body = copy(&at, share->body, share->body_size);
     item->block.data = copy(&at, block->data, block->size);
@@ -67,15 +67,15 @@ static struct relay_item *item_new(const struct new_share *share, const struct c
 void relay_queue_add(struct relay_queue *queue, const struct new_share *share,
                      const struct chain_block *block)
 {
-    const struct chain_block none = {.data = NULL};
-    struct relay_item *item = item_new(share, block == NULL ? &none : block);
+    const struct chain_block none = {.data = nullptr};
+    struct relay_item *item = item_new(share, block == nullptr ? &none : block);
     enum relay_rank rank = rank_of(item);
     struct relay_list *list = &queue->lists[rank];
     size_t bytes_max = rank == RELAY_BLOCK ? RELAY_BLOCK_BYTES : RELAY_SHARE_BYTES;
-    while (list->first != NULL && list->bytes + item->size > bytes_max)
+    while (list->first != nullptr && list->bytes + item->size > bytes_max)
         free(remove_first(queue, list));
     item->number = ++queue->items_count;
-    if (list->last == NULL)
+    if (list->last == nullptr)
         list->first = item;
     else
         list->last->next = item;
@@ -90,7 +90,7 @@ static struct mono_time ready_at(const struct relay_queue *queue, unsigned rank,
 {
     struct token_bucket tokens = queue->tokens;
     struct mono_time when = now.mono;
-    if (queue->lists[rank].first == NULL)
+    if (queue->lists[rank].first == nullptr)
         return MONO_NEVER;
     if (rank != RELAY_BLOCK)
         (void)token_bucket_is_ready(&tokens, &limits[rank], now.mono, &when);
@@ -99,15 +99,15 @@ static struct mono_time ready_at(const struct relay_queue *queue, unsigned rank,
 
 struct relay_item *relay_queue_take(struct relay_queue *queue, struct now now)
 {
-    struct relay_list *oldest = NULL;
+    struct relay_list *oldest = nullptr;
     for (unsigned rank = 0; rank < RELAY_RANKS_COUNT && queue->bytes > 0; rank++) {
         struct relay_list *list = &queue->lists[rank];
         if (mono_is_due(ready_at(queue, rank, now), now) &&
-            (oldest == NULL || list->first->number < oldest->first->number))
+            (oldest == nullptr || list->first->number < oldest->first->number))
             oldest = list;
     }
-    if (oldest == NULL)
-        return NULL;
+    if (oldest == nullptr)
+        return nullptr;
     struct relay_item *item = remove_first(queue, oldest);
     size_t tokens = peer_message_tokens(PEER_LINK, item->share.size + item->share.body_size);
     (void)token_bucket_fill(&queue->tokens, &limits[RELAY_OWN], now.mono);

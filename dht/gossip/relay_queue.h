@@ -44,11 +44,11 @@ struct relay_queue {
 };
 
 void relay_queue_clear(struct relay_queue *queue);
-// Adds a copy; `block` may be NULL. If the memory of its rank is used up, the oldest items of that
-// rank are dropped: peers request the shares that they lack.
+// Adds a copy; `block` may be nullptr. If the memory of its rank is used up, the oldest items of
+// that rank are dropped: peers request the shares that they lack.
 void relay_queue_add(struct relay_queue *queue, const struct new_share *share,
                      const struct chain_block *block);
-// Removes the next item that may leave now, or returns NULL. The caller frees it.
+// Removes the next item that may leave now, or returns nullptr. The caller frees it.
 struct relay_item *relay_queue_take(struct relay_queue *queue, struct now now);
 // When the next item may leave; MONO_NEVER if there is none.
 struct mono_time relay_queue_deadline(const struct relay_queue *queue, struct now now);

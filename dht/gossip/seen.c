@@ -59,7 +59,7 @@ struct gossip_seen *gossip_seen_new_like(const struct gossip_seen *other, size_t
 
 void gossip_seen_free(struct gossip_seen *seen)
 {
-    if (seen == NULL)
+    if (seen == nullptr)
         return;
     free(seen->entries);
     free(seen->slots);
@@ -89,7 +89,7 @@ static uint32_t find_slot(const struct gossip_seen *seen, uint64_t fingerprint)
 struct seen_entry *gossip_seen_find(const struct gossip_seen *seen, const struct hash256 *id)
 {
     uint32_t position = seen->slots[find_slot(seen, fingerprint_of(seen, id))];
-    return position == 0 ? NULL : &seen->entries[position - 1];
+    return position == 0 ? nullptr : &seen->entries[position - 1];
 }
 
 // Frees a slot and moves later ones back, so that every entry can still be found.

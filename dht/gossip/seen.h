@@ -34,7 +34,7 @@ struct gossip_seen *gossip_seen_new(const struct env *env, size_t entries_max);
 // Like gossip_seen_new, but uses the hash key of `other`.
 struct gossip_seen *gossip_seen_new_like(const struct gossip_seen *other, size_t entries_max);
 void gossip_seen_free(struct gossip_seen *seen);
-// NULL if not found. Valid until the next gossip_seen_add.
+// nullptr if not found. Valid until the next gossip_seen_add.
 struct seen_entry *gossip_seen_find(const struct gossip_seen *seen, const struct hash256 *id);
 // The id must not be present. Replaces the oldest entry if the ring is full.
 struct seen_entry *gossip_seen_add(struct gossip_seen *seen, const struct hash256 *id);

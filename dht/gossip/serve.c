@@ -101,7 +101,7 @@ static enum found read_after(const struct network_chain *chain, const struct pee
             *from = common;
         return found;
     }
-    const struct hash256 *wanted = hash_is_zero(&request->wanted) ? NULL : &request->wanted;
+    const struct hash256 *wanted = hash_is_zero(&request->wanted) ? nullptr : &request->wanted;
     enum found found = chain->headers_after(chain->context, wanted, locator, count_max, items);
     if (items->size >= have.items.size + CHAIN_HEADER_SIZE)
         memcpy(from->bytes, items->data + have.items.size + HEADER_PREV_AT, sizeof from->bytes);
@@ -114,13 +114,13 @@ static bool last_id(const struct serve_draft *draft, enum peer_message_type type
 {
     const struct peer_message have = {.type = type,
                                       .items = {draft->items.data, draft->items.size}};
-    const uint8_t *header = NULL;
+    const uint8_t *header = nullptr;
     struct bytes_view item;
     for (size_t offset = 0; peer_item_next(&have, &offset, &item);)
         header = peer_item_header(type, &item);
-    if (header != NULL)
+    if (header != nullptr)
         sha256d_80(header, id);
-    return header != NULL;
+    return header != nullptr;
 }
 
 // Continues after the last item of the draft, and begins again if the best chain has left it.
@@ -142,9 +142,9 @@ static enum found find_chain(const struct network_chain *chain, const struct pee
 
 static void find_loose(const struct network_chain *chain, struct buffer *ids)
 {
-    if (chain->loose == NULL)
+    if (chain->loose == nullptr)
         return;
-    struct hash256 *found = memory_resize(NULL, PEER_LOOSE_IDS_MAX, sizeof *found);
+    struct hash256 *found = memory_resize(nullptr, PEER_LOOSE_IDS_MAX, sizeof *found);
     size_t count = chain->loose(chain->context, found, PEER_LOOSE_IDS_MAX);
     write_bytes(ids, found, count * sizeof *found);
     free(found);
@@ -177,12 +177,12 @@ static void draft_end(struct serve *serve, size_t ids_count, size_t size)
     buffer_clear(&serve->draft->items);
     buffer_clear(&serve->draft->ids);
     free(serve->draft);
-    serve->draft = NULL;
+    serve->draft = nullptr;
 }
 
 void serve_drop_draft(struct serve *serve)
 {
-    if (serve->draft != NULL)
+    if (serve->draft != nullptr)
         draft_end(serve, 0, PEER_ANSWER_BYTES_MAX);
 }
 
@@ -193,7 +193,7 @@ enum found serve_answer(const struct network_chain *chain, const struct peer_mes
                                   .request = request->request};
     if (answer.type == PEER_TYPES_END)
         return FOUND_NO;
-    if (serve->draft == NULL)
+    if (serve->draft == nullptr)
         serve->draft = draft_new(request->type);
     struct serve_draft *draft = serve->draft;
     if (!complete(chain, request, draft))

@@ -109,7 +109,7 @@ struct gossip {
     struct peer_set dirty; // free slots that `seen` and `ignored` still refer to
     // By coin: auxiliary blocks are more frequent, and must not displace those of the own chain.
     struct block_list {
-        struct gossip_block *entries[GOSSIP_BLOCKS_MAX]; // NULL: not used yet
+        struct gossip_block *entries[GOSSIP_BLOCKS_MAX]; // nullptr: not used yet
         struct ring ring;
     } blocks[COINS_COUNT];
     size_t late_count;
@@ -157,8 +157,8 @@ size_t gossip_want_memory(const struct gossip *gossip);
 
 void gossip_rank_opened(struct gossip *gossip, struct gossip_peer *peer);
 void gossip_rank_closed(struct gossip *gossip, const struct gossip_peer *peer);
-// The first valid copy of a share from peers. `deliverer` sent it; NULL if it waited here until it
-// became valid. `senders` are the peers that sent or announced it before.
+// The first valid copy of a share from peers. `deliverer` sent it; nullptr if it waited here until
+// it became valid. `senders` are the peers that sent or announced it before.
 void gossip_rank_first(struct gossip *gossip, struct gossip_peer *deliverer,
                        struct seen_entry *entry, const struct peer_set *senders, struct now now);
 // The peer sent or announced a share that is already stored.

@@ -52,7 +52,7 @@ static struct want *find_want(const struct gossip_peer *peer, const struct hash2
         if (hash_equal(&peer->wants[i].id, id))
             return &peer->wants[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 // Keeps the order, so that unsent requests remain the last ones.
@@ -82,12 +82,12 @@ static void remove_announced(struct gossip *gossip, struct announced *announced)
     free(announced);
 }
 
-// NULL if too many ids are charged to the peer.
+// nullptr if too many ids are charged to the peer.
 static struct announced *add_announced(struct gossip *gossip, struct gossip_peer *peer,
                                        const struct hash256 *id, struct now now)
 {
     if (peer->announced_count >= GOSSIP_WANTS_PEER_MAX)
-        return NULL;
+        return nullptr;
     struct announced *announced = memory_new(1, sizeof *announced);
     *announced = (struct announced){
         .id = *id,
@@ -104,17 +104,17 @@ static struct announced *add_announced(struct gossip *gossip, struct gossip_peer
 // Prefers reliable peers, then the nearest.
 static bool is_better(const struct gossip_peer *peer, const struct gossip_peer *than)
 {
-    if (than == NULL || peer->is_last != than->is_last)
-        return than == NULL || than->is_last;
+    if (than == nullptr || peer->is_last != than->is_last)
+        return than == nullptr || than->is_last;
     return hedge_ms(peer) < hedge_ms(than);
 }
 
 static struct gossip_peer *choose(const struct gossip *gossip, const struct announced *announced)
 {
-    struct gossip_peer *best = NULL;
+    struct gossip_peer *best = nullptr;
     for (unsigned i = 0; i < gossip->slots_used; i++) {
         struct gossip_peer *peer = gossip->slots[i];
-        if (peer == NULL || !peer_set_has(&announced->to_request, i) || peer->is_ignored ||
+        if (peer == nullptr || !peer_set_has(&announced->to_request, i) || peer->is_ignored ||
             peer->wants_count == GOSSIP_WANTS_PEER_MAX)
             continue;
         if (is_better(peer, best))
@@ -147,7 +147,7 @@ static bool request(struct gossip *gossip, struct announced *announced, struct n
         return false;
     }
     struct gossip_peer *peer = choose(gossip, announced);
-    if (peer == NULL) {
+    if (peer == nullptr) {
         request_later(gossip, announced, GOSSIP_HEDGE_MS, now);
         return false;
     }
@@ -166,7 +166,7 @@ static bool is_useless(const struct gossip *gossip, const struct gossip_peer *pe
                        const struct hash256 *id)
 {
     const struct seen_entry *ignored = gossip_seen_find(gossip->ignored, id);
-    return ignored != NULL &&
+    return ignored != nullptr &&
            (ignored->copies == GOSSIP_COPIES_MAX || peer_set_has(&ignored->has, peer->slot));
 }
 
@@ -174,7 +174,7 @@ static void receive_id(struct gossip *gossip, struct gossip_peer *peer, const st
                        struct now now)
 {
     struct seen_entry *seen = gossip_seen_find(gossip->seen, id);
-    if (seen != NULL) {
+    if (seen != nullptr) {
         seen_entry_has(seen, peer->slot);
         gossip_rank_sent(gossip, peer, seen, false, now);
         return;
@@ -182,9 +182,9 @@ static void receive_id(struct gossip *gossip, struct gossip_peer *peer, const st
     if (is_useless(gossip, peer, id) || gossip->chain->has_share(gossip->chain->context, id))
         return;
     struct announced *announced = map_find(gossip->announced, id);
-    if (announced == NULL)
+    if (announced == nullptr)
         announced = add_announced(gossip, peer, id, now);
-    if (announced == NULL || peer_set_has(&announced->has, peer->slot))
+    if (announced == nullptr || peer_set_has(&announced->has, peer->slot))
         return;
     peer_set_add(&announced->has, peer->slot);
     peer_set_add(&announced->to_request, peer->slot);
@@ -218,7 +218,7 @@ void gossip_want_announced(struct gossip *gossip, struct gossip_peer *peer,
 bool gossip_want_answered(struct gossip_peer *peer, const struct hash256 *id, struct now now)
 {
     struct want *want = find_want(peer, id);
-    if (want == NULL || !want->is_sent)
+    if (want == nullptr || !want->is_sent)
         return false;
     if (!peer->has_round_trip) {
         uint32_t ms = (uint32_t)(now.mono.ms - want->sent.ms) + 1;
@@ -232,7 +232,7 @@ bool gossip_want_answered(struct gossip_peer *peer, const struct hash256 *id, st
 bool gossip_want_arrived(struct gossip *gossip, const struct hash256 *id, struct peer_set *has)
 {
     struct announced *announced = map_find(gossip->announced, id);
-    if (announced == NULL)
+    if (announced == nullptr)
         return false;
     for (unsigned i = 0; i < PEER_SET_SLOTS / 64; i++)
         has->bits[i] |= announced->has.bits[i];
@@ -244,7 +244,7 @@ void gossip_want_refused(struct gossip *gossip, const struct gossip_peer *peer,
                          const struct hash256 *id, struct now now)
 {
     struct announced *announced = map_find(gossip->announced, id);
-    if (announced == NULL)
+    if (announced == nullptr)
         return;
     peer_set_remove(&announced->has, peer->slot);
     peer_set_remove(&announced->to_request, peer->slot);
@@ -256,9 +256,9 @@ void gossip_want_unchecked(struct gossip *gossip, struct gossip_peer *peer,
                            const struct hash256 *id, struct now now)
 {
     struct announced *announced = map_find(gossip->announced, id);
-    if (announced == NULL)
+    if (announced == nullptr)
         announced = add_announced(gossip, peer, id, now);
-    if (announced == NULL)
+    if (announced == nullptr)
         return;
     peer_set_add(&announced->has, peer->slot);
     peer_set_remove(&announced->to_request, peer->slot);
@@ -276,13 +276,13 @@ void gossip_want_ignored(struct gossip *gossip, const struct gossip_peer *peer,
                          const struct hash256 *id, struct now now)
 {
     struct seen_entry *ignored = gossip_seen_find(gossip->ignored, id);
-    if (ignored == NULL)
+    if (ignored == nullptr)
         ignored = gossip_seen_add(gossip->ignored, id);
     if (!is_useless(gossip, peer, id))
         ignored->copies++;
     peer_set_add(&ignored->has, peer->slot);
     struct announced *announced = map_find(gossip->announced, id);
-    if (announced == NULL)
+    if (announced == nullptr)
         return;
     peer_set_remove(&announced->to_request, peer->slot);
     if (ignored->copies == GOSSIP_COPIES_MAX)
@@ -304,7 +304,7 @@ static void take_back(struct gossip *gossip, struct gossip_peer *peer, struct no
         struct announced *announced = map_find(gossip->announced, &id);
         peer->wants_count--;
         peer->unsent_count--;
-        if (announced != NULL && is_requested_from(announced, peer))
+        if (announced != nullptr && is_requested_from(announced, peer))
             request(gossip, announced, now);
     }
 }
@@ -341,7 +341,7 @@ void gossip_want_flush(struct gossip *gossip, struct now now)
     while (gossip->has_unsent_wants) {
         gossip->has_unsent_wants = false;
         for (unsigned i = 0; i < gossip->slots_used; i++) {
-            if (gossip->slots[i] != NULL && gossip->slots[i]->unsent_count > 0)
+            if (gossip->slots[i] != nullptr && gossip->slots[i]->unsent_count > 0)
                 send_wants(gossip, gossip->slots[i], now);
         }
     }
@@ -384,7 +384,7 @@ static void tick_wants(struct gossip *gossip, struct gossip_peer *peer, struct n
         remove_want(peer, &peer->wants[i]);
         count_broken(gossip, peer, &want, now);
         struct announced *announced = map_find(gossip->announced, &want.id);
-        if (announced != NULL && is_requested_from(announced, peer) &&
+        if (announced != nullptr && is_requested_from(announced, peer) &&
             request(gossip, announced, now))
             gossip->stats.wants_hedged++;
     }
@@ -394,7 +394,7 @@ static void tick_announced(struct gossip *gossip, struct now now)
 {
     size_t cursor = 0;
     struct announced *announced;
-    while ((announced = map_next(gossip->announced, &cursor)) != NULL) {
+    while ((announced = map_next(gossip->announced, &cursor)) != nullptr) {
         if (announced->until.ms <= now.mono.ms) {
             remove_announced(gossip, announced);
             continue;
@@ -411,7 +411,7 @@ void gossip_want_tick(struct gossip *gossip, struct now now)
 {
     for (unsigned i = 0; i < gossip->slots_used; i++) {
         struct gossip_peer *peer = gossip->slots[i];
-        if (peer == NULL)
+        if (peer == nullptr)
             continue;
         tick_wants(gossip, peer, now);
         if (peer->is_ignored && peer->ignored_until.ms <= now.mono.ms)
@@ -442,7 +442,7 @@ void gossip_want_peer_closed(struct gossip *gossip, struct gossip_peer *peer, st
     struct announced *announced;
     peer->wants_count = 0;
     peer->unsent_count = 0;
-    while ((announced = map_next(gossip->announced, &cursor)) != NULL) {
+    while ((announced = map_next(gossip->announced, &cursor)) != nullptr) {
         peer_set_remove(&announced->has, peer->slot);
         peer_set_remove(&announced->to_request, peer->slot);
         peer_set_remove(&announced->sent, peer->slot);
@@ -460,10 +460,10 @@ void gossip_want_forget_all(struct gossip *gossip)
 {
     size_t cursor = 0;
     void *value;
-    while ((value = map_next(gossip->announced, &cursor)) != NULL)
+    while ((value = map_next(gossip->announced, &cursor)) != nullptr)
         remove_announced(gossip, value);
     for (unsigned i = 0; i < gossip->slots_used; i++) {
-        if (gossip->slots[i] == NULL)
+        if (gossip->slots[i] == nullptr)
             continue;
         gossip->slots[i]->wants_count = 0;
         gossip->slots[i]->unsent_count = 0;

@@ -80,8 +80,8 @@ bool datagram_seal(const struct datagram_head *head, const struct datagram_seali
     uint8_t *plain = out->data + out->size;
     memcpy(plain, message, message_size);
     memset(plain + message_size, 0, padding);
-    crypto_aead_xchacha20poly1305_ietf_encrypt(plain, NULL, plain, message_size + padding, start,
-                                               head_size, NULL, nonce, sealing->key->bytes);
+    crypto_aead_xchacha20poly1305_ietf_encrypt(plain, nullptr, plain, message_size + padding, start,
+                                               head_size, nullptr, nonce, sealing->key->bytes);
     out->size += message_size + padding + TAG_SIZE;
     return true;
 }
@@ -102,7 +102,7 @@ bool datagram_open(const void *data, size_t size, const struct pair_key *key,
     if (size > DATAGRAM_SIZE_MAX || size < head_size + TAG_SIZE)
         return false;
     unsigned long long opened;
-    if (crypto_aead_xchacha20poly1305_ietf_decrypt(message, &opened, NULL, bytes + head_size,
+    if (crypto_aead_xchacha20poly1305_ietf_decrypt(message, &opened, nullptr, bytes + head_size,
                                                    size - head_size, bytes, head_size,
                                                    bytes + (is_request ? 9 : 1), key->bytes) != 0)
         return false;
@@ -177,7 +177,7 @@ struct pair_keys *pair_keys_new(const struct identity *own, const struct members
                                 const struct env *env)
 {
     struct pair_keys *keys = aligned_alloc(LINE, sizeof *keys);
-    assert(keys != NULL); // memory ran out
+    assert(keys != nullptr); // memory ran out
     memset(keys, 0, sizeof *keys);
     keys->own = own;
     keys->membership = membership;

@@ -49,9 +49,9 @@ struct dht *dht_new(const struct env *env, const struct dht_config *config, stru
 
 void dht_free(struct dht *dht)
 {
-    if (dht == NULL)
+    if (dht == nullptr)
         return;
-    while (dht->searches != NULL) {
+    while (dht->searches != nullptr) {
         struct dht_search *search = dht->searches;
         dht->searches = search->next;
         lookup_free(search->lookup);
@@ -69,13 +69,13 @@ struct routing_table *dht_table_of(const struct dht *dht, const struct endpoint 
 {
     switch (endpoint->address.family) {
     case IP_NONE:
-        return NULL;
+        return nullptr;
     case IP_V4:
         return dht->tables[0];
     case IP_V6:
         return dht->tables[1];
     }
-    return NULL;
+    return nullptr;
 }
 
 bool dht_add_seed(struct dht *dht, const struct endpoint *endpoint, const struct dht_key *key)
@@ -105,7 +105,7 @@ bool dht_load(struct dht *dht, const void *data, size_t size)
         size_t count;
         size_t part_size = read_u32(&reader);
         const uint8_t *part = read_view(&reader, part_size);
-        if (reader.failed || part == NULL ||
+        if (reader.failed || part == nullptr ||
             !routing_contacts_decode(part, part_size, contacts + total, DHT_SAVED_ASKED / 2,
                                      &count))
             return false;
@@ -123,7 +123,7 @@ void dht_save(const struct dht *dht, struct buffer *out)
     static const uint8_t none[] = {1, 0, 0};
     for (unsigned i = 0; i < TABLES_COUNT; i++) {
         struct buffer part = buffer_init(ROUTING_SAVED_SIZE_MAX);
-        if (dht->tables[i] != NULL)
+        if (dht->tables[i] != nullptr)
             routing_table_encode(dht->tables[i], &part);
         else
             write_bytes(&part, none, sizeof none);
@@ -149,7 +149,7 @@ void dht_receive(struct dht *dht, const struct endpoint *from, const void *data,
 {
     struct datagram_head head;
     struct bytes_view datagram = {data, size};
-    if (dht_table_of(dht, from) == NULL || !datagram_head_decode(data, size, &head))
+    if (dht_table_of(dht, from) == nullptr || !datagram_head_decode(data, size, &head))
         return;
     token_keys_rotate(&dht->token_keys, &dht->env, now.mono);
     switch (head.kind) {
@@ -297,7 +297,7 @@ static void topic_key(const struct dht *dht, const struct hash256 *block, uint8_
 {
     static const char label[] = "shoal topic";
     crypto_generichash_state state;
-    crypto_generichash_init(&state, NULL, 0, sizeof key->bytes);
+    crypto_generichash_init(&state, nullptr, 0, sizeof key->bytes);
     crypto_generichash_update(&state, (const uint8_t *)label, sizeof label - 1);
     crypto_generichash_update(&state, dht->config.membership->pool_id.bytes, 32);
     crypto_generichash_update(&state, block->bytes, sizeof block->bytes);
@@ -339,7 +339,7 @@ static const struct routing_node *draw_prover(struct dht *dht, const struct endp
                                               dht_can_prove *can_prove)
 {
     const struct routing_table *table = dht_table_of(dht, own);
-    size_t count = table == NULL ? 0 : routing_table_count(table);
+    size_t count = table == nullptr ? 0 : routing_table_count(table);
     size_t first = count == 0 ? 0 : (size_t)env_random_below(&dht->env, count);
     for (size_t i = 0; i < count; i++) {
         size_t cursor = (first + i) % count;
@@ -347,7 +347,7 @@ static const struct routing_node *draw_prover(struct dht *dht, const struct endp
         if (can_prove(dht->config.context, &node->contact.endpoint.address, &own->address))
             return node;
     }
-    return NULL;
+    return nullptr;
 }
 
 bool dht_request_dial_back(struct dht *dht, const struct endpoint *own, dht_can_prove *can_prove,
@@ -355,7 +355,7 @@ bool dht_request_dial_back(struct dht *dht, const struct endpoint *own, dht_can_
 {
     const struct routing_node *node = draw_prover(dht, own, can_prove);
     assert(own->port != 0);
-    if (node == NULL)
+    if (node == nullptr)
         return false;
     struct query query = {.purpose = QUERY_DIAL_BACK,
                           .to = hint_of(&node->contact),
@@ -371,8 +371,8 @@ void dht_stats(const struct dht *dht, struct dht_stats *stats)
 {
     *stats = dht->stats;
     stats->is_joined = dht->join.state == JOIN_DONE;
-    stats->nodes_ipv4 = dht->tables[0] == NULL ? 0 : routing_table_count(dht->tables[0]);
-    stats->nodes_ipv6 = dht->tables[1] == NULL ? 0 : routing_table_count(dht->tables[1]);
+    stats->nodes_ipv4 = dht->tables[0] == nullptr ? 0 : routing_table_count(dht->tables[0]);
+    stats->nodes_ipv6 = dht->tables[1] == nullptr ? 0 : routing_table_count(dht->tables[1]);
     stats->queries = dht->queries_count;
     stats->searches = dht->searches_count;
     stats->records = record_store_count(dht->store);
@@ -382,7 +382,7 @@ size_t dht_bucket_count(const struct dht *dht, unsigned bucket)
 {
     size_t count = 0;
     for (unsigned i = 0; i < TABLES_COUNT; i++)
-        count += dht->tables[i] == NULL ? 0 : routing_table_bucket_count(dht->tables[i], bucket);
+        count += dht->tables[i] == nullptr ? 0 : routing_table_bucket_count(dht->tables[i], bucket);
     return count;
 }
 
@@ -404,7 +404,7 @@ size_t dht_population(const struct dht *dht)
 {
     size_t most = 0;
     for (unsigned i = 0; i < TABLES_COUNT; i++) {
-        size_t count = dht->tables[i] == NULL ? 0 : population_of(dht->tables[i]);
+        size_t count = dht->tables[i] == nullptr ? 0 : population_of(dht->tables[i]);
         most = count > most ? count : most;
     }
     return most;
@@ -413,7 +413,7 @@ size_t dht_population(const struct dht *dht)
 bool dht_has_live_node(const struct dht *dht)
 {
     for (unsigned i = 0; i < TABLES_COUNT; i++) {
-        if (dht->tables[i] != NULL && routing_table_oldest(dht->tables[i]) != NULL)
+        if (dht->tables[i] != nullptr && routing_table_oldest(dht->tables[i]) != nullptr)
             return true;
     }
     return false;
@@ -423,7 +423,7 @@ bool dht_next_contact(const struct dht *dht, size_t *cursor, struct contact *con
 {
     size_t before = 0;
     for (unsigned i = 0; i < TABLES_COUNT; i++) {
-        size_t count = dht->tables[i] == NULL ? 0 : routing_table_count(dht->tables[i]);
+        size_t count = dht->tables[i] == nullptr ? 0 : routing_table_count(dht->tables[i]);
         if (*cursor < before + count) {
             size_t index = *cursor - before;
             *contact = routing_table_next(dht->tables[i], &index)->contact;

@@ -45,7 +45,7 @@ struct dht_found {
 };
 
 // Called from dht_receive and dht_tick only (`send` from other functions, too). A handler may call
-// any function except dht_free. `node_answered` may be NULL.
+// any function except dht_free. `node_answered` may be nullptr.
 struct dht_events {
     void (*send)(void *context, const struct endpoint *to, const uint8_t *data, size_t size);
     // Joining is complete: the tables are as full as the network allows. Repeated if all nodes were
@@ -66,16 +66,16 @@ struct dht_events {
     void (*node_answered)(void *context, const struct node_record *record, const uint8_t *bytes,
                           size_t size, struct now now);
     // A seed with a key has proven its id by this record. `seed` is the address that was queried.
-    // May be NULL.
+    // May be nullptr.
     void (*seed_answered)(void *context, const struct endpoint *seed,
                           const struct node_record *record, struct now now);
-    // The node at a knocked address has proven the keys of this record. May be NULL.
+    // The node at a knocked address has proven the keys of this record. May be nullptr.
     void (*knock_answered)(void *context, const struct endpoint *knocked,
                            const struct node_record *record, bool is_seed, struct now now);
-    // Answer to dht_request_key. The key is not authenticated. May be NULL.
+    // Answer to dht_request_key. The key is not authenticated. May be nullptr.
     void (*key_reported)(void *context, const struct endpoint *knocked, const struct dht_key *key,
                          struct now now);
-    // A knock at this address has arrived at this node itself. May be NULL.
+    // A knock at this address has arrived at this node itself. May be nullptr.
     void (*knock_returned)(void *context, const struct endpoint *knocked);
 };
 

@@ -21,14 +21,14 @@ static struct reported_time *place_of(struct dht *dht, struct address_group from
     return oldest;
 }
 
-// NULL if the verdict says nothing about the time.
+// nullptr if the verdict says nothing about the time.
 static struct reported_time *note(struct dht *dht, const struct endpoint *teller,
                                   enum record_verdict verdict, const struct node_record *record,
                                   struct now now)
 {
     bool is_untimely = verdict == RECORD_EXPIRED || verdict == RECORD_EXPIRY_TOO_FAR;
     if (!is_untimely && verdict != RECORD_VALID)
-        return NULL;
+        return nullptr;
     int64_t signed_ms = 1000 * ((int64_t)record->expiry - RECORD_LIFETIME_SECONDS);
     struct address_group from = address_group_voter(teller, dht->config.is_crowded);
     struct reported_time *reported = place_of(dht, from);
@@ -43,7 +43,7 @@ void dht_note_seed_time(struct dht *dht, const struct endpoint *seed, enum recor
                         const struct node_record *record, struct now now)
 {
     struct reported_time *reported = note(dht, seed, verdict, record, now);
-    if (reported != NULL)
+    if (reported != nullptr)
         reported->is_seed = true;
 }
 

@@ -51,7 +51,7 @@ struct fill {
 
 void dht_fill_begin(struct dht *dht)
 {
-    if (dht->fill != NULL)
+    if (dht->fill != nullptr)
         return;
     dht->fill = memory_new(1, sizeof *dht->fill);
     for (unsigned i = 0; i < TABLES_COUNT * BUCKETS; i++)
@@ -61,7 +61,7 @@ void dht_fill_begin(struct dht *dht)
 void dht_fill_end(struct dht *dht)
 {
     free(dht->fill);
-    dht->fill = NULL;
+    dht->fill = nullptr;
 }
 
 static unsigned family_of(const struct hint *hint)
@@ -79,7 +79,7 @@ static unsigned bucket_of(const struct dht *dht, const struct hint *hint)
 // Buckets of a table that are in use; all deeper ones are empty.
 static unsigned buckets_used(const struct routing_table *table)
 {
-    unsigned depth = table == NULL ? 0 : routing_table_depth(table);
+    unsigned depth = table == nullptr ? 0 : routing_table_depth(table);
     return depth < BUCKETS ? depth : BUCKETS;
 }
 
@@ -115,7 +115,7 @@ static void count_waiting(struct dht *dht, const struct query *query, int change
 
 void dht_fill_waits_no_more(struct dht *dht, const struct query *query)
 {
-    if (dht->fill != NULL && query->purpose == QUERY_FILL && !query->is_late)
+    if (dht->fill != nullptr && query->purpose == QUERY_FILL && !query->is_late)
         count_waiting(dht, query, -1);
 }
 
@@ -158,7 +158,7 @@ void dht_fill_queried(struct dht *dht, const struct dht_key *asked)
 {
     struct fill *fill = dht->fill;
     uint64_t key = key_of(asked);
-    if (fill == NULL || fill->asked_count == REQUESTED_MAX)
+    if (fill == nullptr || fill->asked_count == REQUESTED_MAX)
         return;
     uint64_t *slot = find_queried(fill, key);
     fill->asked_count += *slot == 0;
@@ -179,9 +179,9 @@ void dht_fill_add(struct dht *dht, const struct hint *hints, size_t count)
 {
     struct fill *fill = dht->fill;
     uint8_t taken[BUCKETS] = {};
-    if (fill != NULL)
+    if (fill != nullptr)
         count_free_slots(dht);
-    for (size_t i = 0; fill != NULL && i < count && fill->count < HINTS_MAX; i++) {
+    for (size_t i = 0; fill != nullptr && i < count && fill->count < HINTS_MAX; i++) {
         const struct hint *hint = &hints[i];
         unsigned family = family_of(hint);
         unsigned bucket = bucket_of(dht, hint);
@@ -236,7 +236,7 @@ static unsigned first_searched(const struct dht *dht)
     if (!dht_has_search(dht, SEARCH_JOIN, 1))
         return BUCKETS;
     for (unsigned i = 0; i < TABLES_COUNT; i++)
-        nearer += dht->tables[i] == NULL ? 0 : routing_table_count(dht->tables[i]);
+        nearer += dht->tables[i] == nullptr ? 0 : routing_table_count(dht->tables[i]);
     do {
         nearer -= dht_bucket_count(dht, bucket);
         for (unsigned i = 0; i < TABLES_COUNT; i++)
@@ -298,7 +298,7 @@ bool dht_fill_pump(struct dht *dht, struct now now)
 {
     struct fill *fill = dht->fill;
     struct hash256 key;
-    if (fill == NULL)
+    if (fill == nullptr)
         return false;
     count_free_slots(dht);
     fill->searched = first_searched(dht);

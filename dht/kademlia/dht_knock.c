@@ -55,7 +55,7 @@ void dht_request_key(struct dht *dht, const struct endpoint *to, struct now now)
 
 void dht_knock_returned(struct dht *dht, const struct transaction *transaction)
 {
-    for (size_t i = 0; i < dht->queries_count && dht->events.knock_returned != NULL; i++) {
+    for (size_t i = 0; i < dht->queries_count && dht->events.knock_returned != nullptr; i++) {
         const struct query *query = &dht->queries[i];
         if (query->purpose == QUERY_KNOCK && transaction_equal(&query->transaction, transaction))
             dht->events.knock_returned(dht->config.context, &query->to.endpoint);
@@ -72,7 +72,7 @@ void dht_knock_answered(struct dht *dht, const struct query *knock, const struct
         return;
     }
     if (knock->is_for_key) {
-        if (dht->events.key_reported != NULL)
+        if (dht->events.key_reported != nullptr)
             dht->events.key_reported(dht->config.context, &knock->to.endpoint, &record.dht_key,
                                      now);
         return;
@@ -96,9 +96,10 @@ void dht_knock_proven(struct dht *dht, const struct query *proof, const struct d
     dht->stats.knocks_answered++;
     // A new node may belong to a part of the pool that is cut off from ours, so ask it for its
     // neighbours.
-    if (proof->is_seed || routing_table_find_hint(dht_table_of(dht, &node.endpoint), &node) == NULL)
+    if (proof->is_seed ||
+        routing_table_find_hint(dht_table_of(dht, &node.endpoint), &node) == nullptr)
         dht_boot_from(dht, &node, true, now);
-    if (dht->events.knock_answered != NULL)
+    if (dht->events.knock_answered != nullptr)
         dht->events.knock_answered(dht->config.context, &node.endpoint, &record, proof->is_seed,
                                    now);
 }

@@ -8,8 +8,8 @@ static unsigned flags_of(const struct dht *dht, const struct query *query)
         return DHT_WANTS_RECORD;
     unsigned flags = dht_is_reachable(dht) ? DHT_CAN_BE_REACHED : 0;
     flags |= query->is_known ? 0 : (unsigned)DHT_WANTS_RECORD;
-    flags |= dht->tables[0] != NULL ? (unsigned)DHT_WANTS_IPV4 : 0;
-    flags |= dht->tables[1] != NULL ? (unsigned)DHT_WANTS_IPV6 : 0;
+    flags |= dht->tables[0] != nullptr ? (unsigned)DHT_WANTS_IPV4 : 0;
+    flags |= dht->tables[1] != nullptr ? (unsigned)DHT_WANTS_IPV6 : 0;
     return flags;
 }
 
@@ -65,16 +65,16 @@ bool dht_query(struct dht *dht, const struct query *given, struct now now)
 {
     size_t most = given->purpose == QUERY_SEARCH ? QUERIES_UPKEEP : QUERIES_MAX;
     struct routing_table *table = dht_table_of(dht, &given->to.endpoint);
-    if (dht->queries_count >= most || table == NULL)
+    if (dht->queries_count >= most || table == nullptr)
         return false;
     struct query *query = &dht->queries[dht->queries_count];
     const struct routing_node *node =
-        given->has_id_start ? routing_table_find_hint(table, &given->to) : NULL;
+        given->has_id_start ? routing_table_find_hint(table, &given->to) : nullptr;
     struct rtt unknown = {};
-    const struct rtt *rtt = node == NULL ? &unknown : &node->rtt;
+    const struct rtt *rtt = node == nullptr ? &unknown : &node->rtt;
     *query = *given;
-    query->is_known = node != NULL;
-    if (node != NULL)
+    query->is_known = node != nullptr;
+    if (node != nullptr)
         query->id = node->contact.id;
     bool is_dial_back = query->purpose == QUERY_DIAL_BACK;
     int64_t give_up_ms = is_dial_back ? DHT_DIAL_BACK_GIVE_UP_MS : RTT_GIVE_UP_MS;
@@ -84,7 +84,7 @@ bool dht_query(struct dht *dht, const struct query *given, struct now now)
     query->lost_at.ms = now.mono.ms + give_up_ms;
     dht->queries_count++;
     dht->probes_count += query->purpose == QUERY_PROBE;
-    bool has_token = node != NULL && now.mono.ms - node->answered.ms < TOKEN_PERIOD_MS;
+    bool has_token = node != nullptr && now.mono.ms - node->answered.ms < TOKEN_PERIOD_MS;
     if (send_query(dht, query, has_token ? node->token : TOKEN_NONE, now)) {
         if (query->purpose != QUERY_KNOCK)
             dht_fill_queried(dht, &query->to.key);
@@ -105,7 +105,7 @@ static struct query *find_query(struct dht *dht, const struct endpoint *from,
             endpoint_equal(&query->to.endpoint, from))
             return query;
     }
-    return NULL;
+    return nullptr;
 }
 
 // Time of the query's next time-out.
@@ -130,7 +130,7 @@ static void lose(struct dht *dht, struct query *query, struct now now)
     dht->stats.requests_lost++;
     if (lost.is_known && lost.purpose != QUERY_DIAL_BACK)
         routing_table_lost(dht_table_of(dht, &lost.to.endpoint), &lost.id, now.mono);
-    if (lost.search != NULL)
+    if (lost.search != nullptr)
         dht_search_lost(&lost);
 }
 
@@ -157,11 +157,11 @@ static bool prove_id(struct dht *dht, struct query *query, const struct dht_answ
     query->id = record_node_id(&record);
     if (query->has_id_start && id_start_of(&query->id.hash).value != query->to.id_start.value)
         return false;
-    if (dht->events.node_answered != NULL)
+    if (dht->events.node_answered != nullptr)
         dht->events.node_answered(dht->config.context, &record, answer->record.data,
                                   answer->record.size, now);
     bool is_seed = query->purpose == QUERY_BOOT && !query->has_id_start;
-    if (is_seed && dht->events.seed_answered != NULL)
+    if (is_seed && dht->events.seed_answered != nullptr)
         dht->events.seed_answered(dht->config.context, &query->to.endpoint, &record, now);
     return true;
 }
@@ -172,7 +172,7 @@ static void keep_usable(const struct dht *dht, struct dht_answer *answer)
     size_t count = 0;
     for (size_t i = 0; i < answer->nodes_count; i++) {
         const struct endpoint *endpoint = &answer->nodes[i].endpoint;
-        if (dht_table_of(dht, endpoint) == NULL ||
+        if (dht_table_of(dht, endpoint) == nullptr ||
             !(dht->config.is_crowded || ip_is_public(&endpoint->address)))
             continue;
         if (count < i)
@@ -200,7 +200,7 @@ static void accept_answer(struct dht *dht, const struct query *query,
     if (query->purpose == QUERY_DIAL_BACK && has_tried)
         dht->events.dialled_back(dht->config.context, &answer->requester.address,
                                  answer->status == DHT_OK, now);
-    if (query->search != NULL)
+    if (query->search != nullptr)
         dht_search_answered(dht, query, &routing.contact, answer, now);
     dht_fill_add(dht, answer->nodes, answer->nodes_count);
     dht->answered = now.mono;
@@ -244,7 +244,7 @@ void dht_receive_answer(struct dht *dht, const struct endpoint *from,
     struct pair_key key;
     struct dht_answer answer;
     struct query *query = find_query(dht, from, &head->transaction);
-    if (query == NULL)
+    if (query == nullptr)
         return;
     // A forged answer must not end the query.
     if (!find_key(dht, query, &key) ||
@@ -286,7 +286,7 @@ void dht_receive_retry(struct dht *dht, const struct endpoint *from,
                        const struct datagram_head *head, struct now now)
 {
     struct query *query = find_query(dht, from, &head->transaction);
-    if (query != NULL)
+    if (query != nullptr)
         repeat(dht, query, head->token, now);
 }
 
@@ -303,7 +303,7 @@ void dht_queries_tick(struct dht *dht, struct now now)
         dht_fill_waits_no_more(dht, query);
         query->is_late = true;
         dht->is_queries_deadline_old = true;
-        if (query->search != NULL)
+        if (query->search != nullptr)
             dht_search_late(query);
     }
 }

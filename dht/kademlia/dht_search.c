@@ -8,7 +8,8 @@
 
 bool dht_has_search(const struct dht *dht, enum search_use use, size_t count)
 {
-    for (const struct dht_search *search = dht->searches; search != NULL; search = search->next) {
+    for (const struct dht_search *search = dht->searches; search != nullptr;
+         search = search->next) {
         if (search->use == use && count-- <= 1)
             return true;
     }
@@ -20,7 +21,7 @@ static void begin(struct dht *dht, struct dht_search *search)
     for (unsigned i = 0; i < TABLES_COUNT; i++) {
         struct contact contacts[ROUTING_BUCKET_0_MAX];
         struct lookup_start starts[ROUTING_BUCKET_0_MAX];
-        if (dht->tables[i] == NULL)
+        if (dht->tables[i] == nullptr)
             continue;
         size_t count = routing_table_closest(dht->tables[i], lookup_target(search->lookup),
                                              contacts, ROUTING_BUCKET_0_MAX);
@@ -72,7 +73,7 @@ void dht_search_lost(const struct query *query)
         lookup_lost(query->search->lookup, query->path, &query->to.key);
 }
 
-// Keeps the newest record of each node. Returns the kept one, or NULL if there is no slot.
+// Keeps the newest record of each node. Returns the kept one, or nullptr if there is no slot.
 static const struct node_record *keep_record(struct dht_search *search,
                                              const struct node_record *record)
 {
@@ -87,7 +88,7 @@ static const struct node_record *keep_record(struct dht_search *search,
         return known;
     }
     if (search->records_count == DHT_RECORDS_MAX)
-        return NULL;
+        return nullptr;
     search->records[search->records_count] = *record;
     return &search->records[search->records_count++];
 }
@@ -106,7 +107,7 @@ static void receive_records(struct dht *dht, const struct query *query,
             continue;
         const struct node_record *newest = keep_record(search, &record);
         struct node_id id = record_node_id(&record);
-        if (newest != NULL && newest->seq == record.seq && hash_equal(&id.hash, key))
+        if (newest != nullptr && newest->seq == record.seq && hash_equal(&id.hash, key))
             search->newest_paths |= 1u << query->path;
     }
 }
@@ -208,7 +209,7 @@ static bool is_done(struct dht *dht, struct dht_search *search, struct now now)
     // Late queries are detached from an ended search. Their answers still update the tables.
     for (size_t i = 0; i < dht->queries_count; i++) {
         if (dht->queries[i].search == search)
-            dht->queries[i].search = NULL;
+            dht->queries[i].search = nullptr;
     }
     search->waiting = 0;
     if (search->kind == DHT_SEARCH_PUBLISH)
@@ -219,8 +220,8 @@ static bool is_done(struct dht *dht, struct dht_search *search, struct now now)
 void dht_searches_pump(struct dht *dht, struct now now)
 {
     struct dht_search **at = &dht->searches;
-    struct dht_search *done = NULL;
-    while (*at != NULL) {
+    struct dht_search *done = nullptr;
+    while (*at != nullptr) {
         struct dht_search *search = *at;
         if (!is_done(dht, search, now)) {
             at = &search->next;
@@ -232,7 +233,7 @@ void dht_searches_pump(struct dht *dht, struct now now)
         done = search;
     }
     // Report after the list is consistent again: the callback may start another search.
-    while (done != NULL) {
+    while (done != nullptr) {
         struct dht_search *next = done->next;
         dht->upkeep.wake_at = now.mono;
         report(dht, done, now);

@@ -105,7 +105,7 @@ static void add_nodes(const struct dht *dht, unsigned table, const struct dht_re
 {
     static const unsigned flags[TABLES_COUNT] = {DHT_WANTS_IPV4, DHT_WANTS_IPV6};
     struct contact contacts[MESSAGE_NODES_MAX];
-    if (dht->tables[table] == NULL || (request->flags & flags[table]) == 0)
+    if (dht->tables[table] == nullptr || (request->flags & flags[table]) == 0)
         return;
     size_t count =
         routing_table_closest(dht->tables[table], &request->key, contacts, MESSAGE_NODES_MAX);
@@ -142,7 +142,7 @@ static enum dht_status dial_back(struct dht *dht, const struct dht_request *requ
         return DHT_TOKEN_WANTED;
     if (request->port == 0)
         return DHT_REFUSED;
-    struct dial_back *slot = NULL;
+    struct dial_back *slot = nullptr;
     for (size_t i = 0; i < DIALS_MAX; i++) {
         struct dial_back *dial = &dht->dials[i];
         bool is_running = dial->ticket != 0 && dial->expires.ms > now.mono.ms;
@@ -155,7 +155,7 @@ static enum dht_status dial_back(struct dht *dht, const struct dht_request *requ
         if (!is_running)
             slot = dial;
     }
-    if (slot == NULL)
+    if (slot == nullptr)
         return DHT_FULL;
     *slot = (struct dial_back){.ticket = ++dht->next_number,
                                .requester = *asked->from,
@@ -189,7 +189,7 @@ void dht_dialled(struct dht *dht, uint64_t ticket, bool is_reachable, struct now
 static void probe(struct dht *dht, const struct contact *contact, struct now now)
 {
     const struct routing_table *table = dht_table_of(dht, &contact->endpoint);
-    if (table == NULL || dht->probes_count >= PROBES_MAX ||
+    if (table == nullptr || dht->probes_count >= PROBES_MAX ||
         !routing_table_wants(table, contact, true))
         return;
     for (size_t i = 0; i < dht->queries_count; i++) {

@@ -49,7 +49,7 @@ struct query {
     unsigned method;
     struct hash256 key;
     uint16_t port;
-    struct dht_search *search; // search that gets the answer, or NULL
+    struct dht_search *search; // search that gets the answer, or nullptr
     unsigned path;
     bool is_late;
     bool is_repeated; // already sent again with the token from a retry
@@ -134,7 +134,7 @@ struct upkeep {
 // memory access.
 struct dht {
     struct dht_config config;
-    struct routing_table *tables[TABLES_COUNT]; // IPv4, IPv6; NULL if the family is not used
+    struct routing_table *tables[TABLES_COUNT]; // IPv4, IPv6; nullptr if the family is not used
     struct pair_keys *pair_keys;
     struct mono_time deadline; // of queries and upkeep, as of the last call
     struct token_keys token_keys;
@@ -146,7 +146,7 @@ struct dht {
     struct join join;
     struct upkeep upkeep;
     struct dht_search *searches;
-    struct fill *fill;         // NULL unless joining
+    struct fill *fill;         // nullptr unless joining
     struct mono_time answered; // last answer to any of our queries
     struct dht_stats stats;
     struct reported_time reported[REPORTED_TIMES_MAX];
@@ -171,7 +171,7 @@ struct dht {
     bool has_block[2];
 };
 
-// The table for the address's family, or NULL.
+// The table for the address's family, or nullptr.
 struct routing_table *dht_table_of(const struct dht *dht, const struct endpoint *endpoint);
 // Signs our record again if it is old or has changed.
 void dht_renew_own(struct dht *dht, struct now now);

@@ -19,7 +19,7 @@ static size_t nodes_count(const struct dht *dht)
 {
     size_t count = 0;
     for (unsigned i = 0; i < TABLES_COUNT; i++)
-        count += dht->tables[i] == NULL ? 0 : routing_table_count(dht->tables[i]);
+        count += dht->tables[i] == nullptr ? 0 : routing_table_count(dht->tables[i]);
     return count;
 }
 
@@ -103,7 +103,7 @@ static bool refresh(struct dht *dht, struct now now)
     bool is_due = false;
     for (unsigned i = 0; i < TABLES_COUNT; i++) {
         struct search_start start = {.use = SEARCH_REFRESH, .paths = DHT_PATHS_ROUTINE};
-        if (dht->tables[i] == NULL || dht->searches_count >= DHT_SEARCHES_MAX / 2 ||
+        if (dht->tables[i] == nullptr || dht->searches_count >= DHT_SEARCHES_MAX / 2 ||
             !routing_table_refresh(dht->tables[i], &dht->env, REFRESH_MS, now.mono, &start.key))
             continue;
         dht_search(dht, &start, now);
@@ -118,7 +118,7 @@ static void join_filling(struct dht *dht, struct now now)
         return;
     // Well-filled buckets count as looked up; the others are due soon.
     for (unsigned i = 0; i < TABLES_COUNT; i++) {
-        for (unsigned bucket = 0; dht->tables[i] != NULL && bucket < FILLED_BUCKETS; bucket++) {
+        for (unsigned bucket = 0; dht->tables[i] != nullptr && bucket < FILLED_BUCKETS; bucket++) {
             if (2 * routing_table_bucket_count(dht->tables[i], bucket) >=
                 routing_bucket_capacity(bucket))
                 routing_table_looked_up(dht->tables[i], bucket, now.mono);
@@ -207,7 +207,7 @@ void dht_upkeep_answered(struct dht *dht, const struct dht_answer *answer, struc
         const struct hint *hint = &answer->nodes[i];
         query.to = *hint;
         if (dht_key_equal(&hint->key, &dht->config.identity->dht_key) ||
-            routing_table_find_hint(dht_table_of(dht, &hint->endpoint), hint) != NULL)
+            routing_table_find_hint(dht_table_of(dht, &hint->endpoint), hint) != nullptr)
             continue;
         dht_query(dht, &query, now);
         // The nearest nodes have been found by then.
@@ -233,8 +233,8 @@ static void check_old(struct dht *dht, struct now now)
         return;
     for (unsigned i = 0; i < TABLES_COUNT; i++) {
         const struct routing_node *oldest =
-            dht->tables[i] == NULL ? NULL : routing_table_oldest(dht->tables[i]);
-        if (oldest != NULL && now.mono.ms - oldest->answered.ms > PING_MS)
+            dht->tables[i] == nullptr ? nullptr : routing_table_oldest(dht->tables[i]);
+        if (oldest != nullptr && now.mono.ms - oldest->answered.ms > PING_MS)
             ping(dht, &oldest->contact, now);
     }
     if (!dht_has_search(dht, SEARCH_REFRESH, 1))
@@ -278,7 +278,7 @@ void dht_upkeep_tick(struct dht *dht, struct now now)
     struct contact contact;
     dht->upkeep.wake_at = MONO_NEVER;
     for (unsigned i = 0; i < TABLES_COUNT; i++) {
-        if (dht->tables[i] == NULL)
+        if (dht->tables[i] == nullptr)
             continue;
         while (routing_table_next_ping(dht->tables[i], now.mono, &contact))
             ping(dht, &contact, now);
@@ -304,7 +304,7 @@ struct mono_time dht_upkeep_deadline(const struct dht *dht)
     if (dht->join.state == JOIN_IDLE)
         return MONO_NEVER;
     for (unsigned i = 0; i < TABLES_COUNT; i++) {
-        if (dht->tables[i] != NULL)
+        if (dht->tables[i] != nullptr)
             deadline = mono_min(deadline, routing_table_next_deadline(dht->tables[i]));
     }
     if (dht->join.state == JOIN_ASKING) {

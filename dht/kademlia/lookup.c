@@ -84,7 +84,7 @@ static struct lookup_candidate *find(struct path *path, const struct dht_key *ke
         if (is_key_of(path, &path->candidates[i], start, key))
             return &path->candidates[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 static void mark(struct marks *marks, uint64_t value)
@@ -223,10 +223,10 @@ void lookup_begin(struct lookup *lookup, const struct lookup_start *starts, size
 // paths, which need not be fast.
 static struct lookup_candidate *quickest_of(const struct lookup *lookup, struct path *path)
 {
-    struct lookup_candidate *quickest = NULL;
+    struct lookup_candidate *quickest = nullptr;
     uint32_t below_ms = path->quick == 0 ? UINT32_MAX : LOOKUP_QUICK_MS;
     if (lookup->config.paths > 1 || path->has_answer || path->quick == LOOKUP_QUICK)
-        return NULL;
+        return nullptr;
     for (size_t i = 0; i < path->count && i < LOOKUP_QUICK_AMONG; i++) {
         struct lookup_candidate *candidate = &path->candidates[i];
         uint32_t round_trip_ms = path->nodes[candidate->node_index].round_trip_ms;
@@ -236,28 +236,29 @@ static struct lookup_candidate *quickest_of(const struct lookup *lookup, struct 
             below_ms = round_trip_ms;
         }
     }
-    path->quick += quickest != NULL;
+    path->quick += quickest != nullptr;
     return quickest;
 }
 
-// The nearest candidate of a path to query now, or NULL.
+// The nearest candidate of a path to query now, or nullptr.
 static struct lookup_candidate *next_of(struct lookup *lookup, struct path *path)
 {
     size_t asked = 0;
     size_t usable = 0;
-    struct lookup_candidate *next = NULL;
+    struct lookup_candidate *next = nullptr;
     bool has_arrived = false;
     for (size_t i = 0; i < path->count && usable < LOOKUP_RESULTS_MAX; i++) {
         struct lookup_candidate *candidate = &path->candidates[i];
         // The check is costly, so do it only for the next candidate.
-        if (candidate->state == NEW && next == NULL && is_taken(lookup, path, candidate))
+        if (candidate->state == NEW && next == nullptr && is_taken(lookup, path, candidate))
             take(lookup, candidate, LOST);
         if (candidate->state == LOST)
             continue;
         has_arrived = has_arrived || (usable == 0 && candidate->state == ANSWERED);
         usable += candidate->state != LATE;
-        asked += candidate->state == ASKED && next == NULL; // only those nearer than the next one
-        if (candidate->state == NEW && next == NULL)
+        asked +=
+            candidate->state == ASKED && next == nullptr; // only those nearer than the next one
+        if (candidate->state == NEW && next == nullptr)
             next = candidate;
     }
     size_t alpha = path->has_loss ? LOOKUP_ALPHA_LOSS : LOOKUP_ALPHA;
@@ -265,7 +266,7 @@ static struct lookup_candidate *next_of(struct lookup *lookup, struct path *path
     if (has_arrived)
         alpha = LOOKUP_RESULTS_MAX;
     if (path->queries >= LOOKUP_QUERIES_MAX)
-        return NULL;
+        return nullptr;
     return asked < alpha ? next : quickest_of(lookup, path);
 }
 
@@ -274,10 +275,10 @@ bool lookup_next(struct lookup *lookup, struct hint *hint, unsigned *path)
     for (unsigned i = 0; i < lookup->config.paths; i++) {
         unsigned at = lookup->next_path;
         struct path *own = &lookup->paths[at];
-        struct lookup_candidate *next = own->is_idle ? NULL : next_of(lookup, own);
+        struct lookup_candidate *next = own->is_idle ? nullptr : next_of(lookup, own);
         lookup->next_path = (at + 1) % lookup->config.paths;
-        own->is_idle = next == NULL;
-        if (next == NULL)
+        own->is_idle = next == nullptr;
+        if (next == nullptr)
             continue;
         take(lookup, next, ASKED);
         own->queries++;
@@ -293,7 +294,7 @@ static void fail(struct lookup *lookup, unsigned path, const struct dht_key *key
 {
     assert(path < lookup->config.paths);
     struct lookup_candidate *candidate = find(&lookup->paths[path], key);
-    if (candidate == NULL || candidate->state == ANSWERED)
+    if (candidate == nullptr || candidate->state == ANSWERED)
         return;
     lookup->paths[path].is_idle = false;
     candidate->state = state;
@@ -316,7 +317,7 @@ void lookup_answered(struct lookup *lookup, unsigned path, const struct contact 
     assert(path < lookup->config.paths);
     struct path *own = &lookup->paths[path];
     struct lookup_candidate *candidate = find(own, &contact->key);
-    if (candidate == NULL)
+    if (candidate == nullptr)
         return;
     candidate->state = ANSWERED;
     own->has_answer = true;

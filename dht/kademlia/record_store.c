@@ -33,7 +33,7 @@ struct record_store *record_store_new(const struct record_store_config *config)
 
 void record_store_free(struct record_store *store)
 {
-    if (store == NULL)
+    if (store == nullptr)
         return;
     free(store->records);
     free(store);
@@ -63,7 +63,7 @@ static struct record_counts count_records(struct record_store *store, const stru
         counts.near += stored->near.value == group;
         if (is_under_key && memcmp(&stored->maker, &put->maker, sizeof put->maker) == 0)
             counts.same = stored;
-        if (counts.furthest == NULL ||
+        if (counts.furthest == nullptr ||
             distance_of(store, &stored->key) > distance_of(store, &counts.furthest->key))
             counts.furthest = stored;
     }
@@ -88,7 +88,7 @@ enum dht_status record_store_put(struct record_store *store, const struct record
     assert(put->record.size <= RECORD_SIZE_MAX);
     record_store_expire(store, now);
     struct record_counts counts = count_records(store, put);
-    if (counts.same != NULL) {
+    if (counts.same != nullptr) {
         // The same record again extends its life. Two different records with the same seq are
         // invalid.
         bool is_equal = counts.same->seq == put->seq && counts.same->size == put->record.size &&
@@ -109,7 +109,7 @@ enum dht_status record_store_put(struct record_store *store, const struct record
         fill(&store->records[store->count++], put, now);
         return DHT_OK;
     }
-    assert(counts.furthest != NULL); // a full store has records
+    assert(counts.furthest != nullptr); // a full store has records
     if (distance_of(store, &put->key) >= distance_of(store, &counts.furthest->key))
         return DHT_FULL;
     fill(counts.furthest, put, now);

@@ -23,7 +23,7 @@ static void grow(struct routing_list *list)
     struct routing_list grown = *list;
     assert(capacity <= ROUTING_LIST_MAX);
     grown.nodes = aligned_alloc(LINE_SIZE, capacity * size);
-    assert(grown.nodes != NULL); // memory ran out
+    assert(grown.nodes != nullptr); // memory ran out
     grown.starts = (struct id_start *)(grown.nodes + capacity);
     grown.next_checks = (struct mono_time *)(grown.starts + capacity);
     grown.capacity = capacity;

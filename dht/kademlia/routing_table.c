@@ -45,7 +45,7 @@ struct routing_table *routing_table_new(const struct routing_config *config)
 
 void routing_table_free(struct routing_table *table)
 {
-    if (table == NULL)
+    if (table == nullptr)
         return;
     for (unsigned i = 0; i < BUCKETS_COUNT; i++) {
         routing_list_clear(&table->nodes[i]);
@@ -223,7 +223,7 @@ bool routing_table_wants(const struct routing_table *table, const struct contact
 {
     unsigned i = bucket_of(table, &contact->id.hash);
     if (i == BUCKETS_COUNT || table->nodes[i].count >= routing_bucket_capacity(i) ||
-        routing_table_find(table, &contact->id) != NULL)
+        routing_table_find(table, &contact->id) != nullptr)
         return false;
     return check(table, i, contact, is_inbound) == ROUTING_ADDED;
 }
@@ -336,10 +336,10 @@ const struct routing_node *routing_table_find(const struct routing_table *table,
 {
     unsigned bucket = bucket_of(table, &id->hash);
     if (bucket == BUCKETS_COUNT)
-        return NULL;
+        return nullptr;
     const struct routing_list *list = &table->nodes[bucket];
     size_t i = routing_list_find(list, id);
-    return i == list->count ? NULL : &list->nodes[i];
+    return i == list->count ? nullptr : &list->nodes[i];
 }
 
 const struct routing_node *routing_table_find_hint(const struct routing_table *table,
@@ -347,14 +347,14 @@ const struct routing_node *routing_table_find_hint(const struct routing_table *t
 {
     uint64_t distance = id_distance(hint->id_start, id_start_of(&table->config.own.hash));
     if (distance == 0)
-        return NULL;
+        return nullptr;
     const struct routing_list *list = &table->nodes[__builtin_clzll(distance)];
     for (size_t i = 0; i < list->count; i++) {
         if (list->starts[i].value == hint->id_start.value &&
             dht_key_equal(&list->nodes[i].contact.key, &hint->key))
             return &list->nodes[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 // The nearest nodes so far. Distances are stored separately, so that sorting moves only numbers.
@@ -427,18 +427,18 @@ const struct routing_node *routing_table_next(const struct routing_table *table,
         }
         left -= list->count;
     }
-    return NULL;
+    return nullptr;
 }
 
 const struct routing_node *routing_table_oldest(const struct routing_table *table)
 {
-    const struct routing_node *oldest = NULL;
+    const struct routing_node *oldest = nullptr;
     for (unsigned i = 0; i < table->depth; i++) {
         const struct routing_list *list = &table->nodes[i];
         for (size_t k = 0; k < list->count; k++) {
             const struct routing_node *node = &list->nodes[k];
             if (!routing_list_is_suspect(list, k) &&
-                (oldest == NULL || node->answered.ms < oldest->answered.ms))
+                (oldest == nullptr || node->answered.ms < oldest->answered.ms))
                 oldest = node;
         }
     }

@@ -85,16 +85,16 @@ bool routing_table_next_ping(struct routing_table *table, struct mono_time now,
 void routing_table_tick(struct routing_table *table, struct mono_time now);
 struct mono_time routing_table_next_deadline(const struct routing_table *table);
 
-// NULL if not found. Valid until the table changes.
+// nullptr if not found. Valid until the table changes.
 const struct routing_node *routing_table_find(const struct routing_table *table,
                                               const struct node_id *id);
-// The node with this id prefix and key; NULL if not found.
+// The node with this id prefix and key; nullptr if not found.
 const struct routing_node *routing_table_find_hint(const struct routing_table *table,
                                                    const struct hint *hint);
 // Returns up to `count_max` nodes nearest to a key, nearest first, without suspects.
 size_t routing_table_closest(const struct routing_table *table, const struct hash256 *key,
                              struct contact *out, size_t count_max);
-// The node with the oldest answer, without suspects; NULL if there is none.
+// The node with the oldest answer, without suspects; nullptr if there is none.
 const struct routing_node *routing_table_oldest(const struct routing_table *table);
 
 // Picks the bucket with the oldest look-up, if that is at least age_ms ago, marks it as looked up

@@ -44,7 +44,7 @@ struct peer_borrower *peer_borrower_new(const struct env *env,
 
 void peer_borrower_free(struct peer_borrower *borrower)
 {
-    if (borrower == NULL)
+    if (borrower == nullptr)
         return;
     for (enum coin coin = 0; coin < COINS_COUNT; coin++) {
         for (size_t i = 0; i < LOANS_MAX; i++)
@@ -62,11 +62,11 @@ void peer_borrower_free(struct peer_borrower *borrower)
 
 static struct standing *find_standing(const struct coin_loans *borrowing, const struct node_id *id)
 {
-    for (size_t i = 0; borrowing->standings != NULL && i < STANDINGS_MAX; i++) {
+    for (size_t i = 0; borrowing->standings != nullptr && i < STANDINGS_MAX; i++) {
         if (hash_equal(&borrowing->standings[i].lender.id.hash, &id->hash))
             return &borrowing->standings[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 static int64_t needed_until_ms(const struct standing *standing)
@@ -80,7 +80,7 @@ static int64_t needed_until_ms(const struct standing *standing)
 static struct standing *get_standing(struct coin_loans *borrowing, const struct loan_lender *lender)
 {
     struct standing *standing = find_standing(borrowing, &lender->id);
-    if (standing != NULL)
+    if (standing != nullptr)
         return standing;
     standing = &borrowing->standings[0];
     for (size_t i = 1; i < STANDINGS_MAX; i++) {
@@ -129,7 +129,7 @@ bool peer_borrower_may_lend(const struct peer_borrower *borrower, enum coin coin
     if (!is_allowed(&borrower->trust, coin, peer))
         return false;
     const struct standing *standing = find_standing(&borrower->coins[coin], &peer->lender.id);
-    return standing == NULL || mono_is_due(standing->barred_until, now);
+    return standing == nullptr || mono_is_due(standing->barred_until, now);
 }
 
 uint32_t peer_borrower_peer_of(const struct peer_borrower *borrower, const struct node_id *id)
@@ -146,13 +146,13 @@ struct loan *peer_borrower_find_loan(const struct peer_borrower *borrower, enum 
 {
     for (size_t i = 0; i < LOANS_MAX; i++) {
         struct loan *loan = borrower->coins[coin].loans[i];
-        if (loan != NULL && loan->peer.number == peer)
+        if (loan != nullptr && loan->peer.number == peer)
             return loan;
     }
-    return coin == COIN_OWN ? peer_borrower_find_scout(borrower, peer) : NULL;
+    return coin == COIN_OWN ? peer_borrower_find_scout(borrower, peer) : nullptr;
 }
 
-// The index of a loan; for NULL that of a free slot, or LOANS_MAX.
+// The index of a loan; for nullptr that of a free slot, or LOANS_MAX.
 static size_t slot_of(const struct coin_loans *borrowing, const struct loan *loan)
 {
     size_t slot = 0;
@@ -202,9 +202,9 @@ static void end_loan(struct peer_borrower *borrower, struct coin_loans *borrowin
         avoid(standing, end, now);
     if (end != LOAN_END_DISCONNECTED && end != LOAN_END_WITHDRAWN)
         peer_borrower_send_borrow(borrower, borrowing->coin, loan, false);
-    borrowing->loans[slot_of(borrowing, loan)] = NULL;
+    borrowing->loans[slot_of(borrowing, loan)] = nullptr;
     if (is_lost)
-        borrowing->present = NULL;
+        borrowing->present = nullptr;
     if (is_lost && end == LOAN_END_DISCONNECTED)
         borrowing->lost_lender = loan->peer.lender.id;
     if (is_lost || end == LOAN_END_WITHDRAWN)
@@ -270,7 +270,7 @@ static bool is_failing(const struct loan *loan, struct now now)
 static bool needs_lender(const struct coin_loans *borrowing, struct now now)
 {
     const struct loan *present = borrowing->present;
-    return present == NULL || is_failing(present, now) || !present->was_current ||
+    return present == nullptr || is_failing(present, now) || !present->was_current ||
            has_passed(present->current_at, LOAN_BEHIND_MS, now);
 }
 
@@ -283,7 +283,7 @@ static bool is_searching(const struct coin_loans *borrowing, struct now now)
 static bool is_avoided(const struct coin_loans *borrowing, const struct node_id *id, struct now now)
 {
     const struct standing *standing = find_standing(borrowing, id);
-    return standing != NULL && !mono_is_due(standing->avoided_until, now);
+    return standing != nullptr && !mono_is_due(standing->avoided_until, now);
 }
 
 // Whether the candidate, whose template must be usable, should replace the present loan.
@@ -291,7 +291,7 @@ static bool is_better(const struct coin_loans *borrowing, const struct loan *can
                       struct now now)
 {
     const struct loan *present = borrowing->present;
-    if (present == NULL || is_failing(present, now))
+    if (present == nullptr || is_failing(present, now))
         return true;
     if (!loan_is_usable(present))
         return candidate->check.verdict == LOAN_CURRENT;
@@ -319,7 +319,7 @@ static void deliver(const struct peer_borrower *borrower, struct coin_loans *bor
 {
     const struct peer_borrower_config *config = &borrower->config;
     struct loan *loan = borrowing->present;
-    if (loan == NULL)
+    if (loan == nullptr)
         return;
     config->hold(config->context, loan->peer.number, mono_after(now.mono, LOAN_KEPT_MS));
     if (!loan->is_new || !loan_is_usable(loan))
@@ -345,7 +345,7 @@ static void consider(struct peer_borrower *borrower, struct coin_loans *borrowin
         return;
     // If lender and candidate are equally far behind our best header, then so is the coin's
     // network. The lender must not be blamed when the next block reaches another one first.
-    if (present != NULL && loan_is_usable(present) && candidate->check.verdict != LOAN_CURRENT &&
+    if (present != nullptr && loan_is_usable(present) && candidate->check.verdict != LOAN_CURRENT &&
         u256_compare(&candidate->check.rank, &present->check.rank) == 0)
         present->is_excused = true;
     if (!is_better(borrowing, candidate, now)) {
@@ -355,7 +355,7 @@ static void consider(struct peer_borrower *borrower, struct coin_loans *borrowin
     borrowing->present = candidate;
     borrowing->rotate_at = mono_after(now.mono, LOAN_ROTATE_MS);
     deliver(borrower, borrowing, now);
-    if (present != NULL)
+    if (present != nullptr)
         end_loan(borrower, borrowing, present, why_replaced(present, now), now);
 }
 
@@ -364,11 +364,11 @@ static bool may_ask(const struct peer_borrower *borrower, const struct coin_loan
 {
     const struct standing *standing = find_standing(borrowing, &peer->lender.id);
     return peer_borrower_may_lend(borrower, borrowing->coin, peer, now) &&
-           peer_borrower_find_loan(borrower, borrowing->coin, peer->number) == NULL &&
-           (standing == NULL || mono_is_due(standing->paused_until, now));
+           peer_borrower_find_loan(borrower, borrowing->coin, peer->number) == nullptr &&
+           (standing == nullptr || mono_is_due(standing->paused_until, now));
 }
 
-// Draws a peer to ask. NULL if there is none.
+// Draws a peer to ask. nullptr if there is none.
 static const struct loan_peer *draw(const struct peer_borrower *borrower,
                                     const struct coin_loans *borrowing, struct now now)
 {
@@ -378,7 +378,7 @@ static const struct loan_peer *draw(const struct peer_borrower *borrower,
         if (may_ask(borrower, borrowing, &borrower->peers[i], now))
             peers[count++] = &borrower->peers[i];
     }
-    return count == 0 ? NULL : peers[env_random_below(borrower->env, count)];
+    return count == 0 ? nullptr : peers[env_random_below(borrower->env, count)];
 }
 
 // Keeps the connected named lenders as peers, even while they have nothing to lend, and dials the
@@ -420,15 +420,15 @@ static void search(struct peer_borrower *borrower, struct coin_loans *borrowing,
     borrowing->want_peers_at = mono_min(borrowing->want_peers_at, later);
     if (mono_is_due(borrowing->want_peers_at, now)) {
         recall_lender(borrower, borrowing, now);
-        bool needs_seeds = borrowing->present == NULL && (!has_tips || trust->named_count > 0);
+        bool needs_seeds = borrowing->present == nullptr && (!has_tips || trust->named_count > 0);
         borrowing->want_peers_at = later;
         borrower->config.peers_wanted(borrower->config.context, needs_seeds, now);
     }
-    size_t slot = slot_of(borrowing, NULL);
+    size_t slot = slot_of(borrowing, nullptr);
     if (!mono_is_due(borrowing->ask_at, now) || slot == LOANS_MAX)
         return;
     const struct loan_peer *peer = draw(borrower, borrowing, now);
-    if (peer == NULL)
+    if (peer == nullptr)
         return;
     borrowing->ask_at = mono_after(now.mono, ASK_MS);
     // The standing is needed from now on, as the node may accuse this lender.
@@ -440,8 +440,8 @@ static void search(struct peer_borrower *borrower, struct coin_loans *borrowing,
 static bool wants_scouts(const struct peer_borrower *borrower, struct now now)
 {
     const struct coin_loans *own = &borrower->coins[COIN_OWN];
-    return own->is_wanted && (own->present == NULL ? borrower->trust.allows_empty_blocks
-                                                   : has_passed(own->tip_at, STILL_MS, now));
+    return own->is_wanted && (own->present == nullptr ? borrower->trust.allows_empty_blocks
+                                                      : has_passed(own->tip_at, STILL_MS, now));
 }
 
 static void leave_accused(struct peer_borrower *borrower, struct coin_loans *borrowing,
@@ -451,7 +451,7 @@ static void leave_accused(struct peer_borrower *borrower, struct coin_loans *bor
     standing->is_accused = false;
     for (size_t i = 0; i < LOANS_MAX; i++) {
         struct loan *loan = borrowing->loans[i];
-        if (loan != NULL && hash_equal(&loan->peer.lender.id.hash, &standing->lender.id.hash)) {
+        if (loan != nullptr && hash_equal(&loan->peer.lender.id.hash, &standing->lender.id.hash)) {
             // A lender that answers nothing may never have received the block.
             bool is_silent = mono_is_due(loan->silent_at, now);
             end_loan(borrower, borrowing, loan, is_silent ? LOAN_END_SILENT : LOAN_END_UNDELIVERED,
@@ -483,11 +483,11 @@ static void step_coin(struct peer_borrower *borrower, struct coin_loans *borrowi
             leave_accused(borrower, borrowing, &borrowing->standings[i], now);
     }
     for (size_t i = 0; i < LOANS_MAX; i++) {
-        if (borrowing->loans[i] != NULL)
+        if (borrowing->loans[i] != nullptr)
             step_loan(borrower, borrowing, borrowing->loans[i], now);
     }
     for (size_t i = 0; i < LOANS_MAX; i++) {
-        if (borrowing->loans[i] != NULL && borrowing->loans[i] != borrowing->present)
+        if (borrowing->loans[i] != nullptr && borrowing->loans[i] != borrowing->present)
             consider(borrower, borrowing, borrowing->loans[i], now);
     }
     deliver(borrower, borrowing, now);
@@ -509,7 +509,7 @@ void peer_borrower_step(struct peer_borrower *borrower, struct now now)
 {
     borrower->has_news = false;
     borrower->deadline = MONO_NEVER;
-    if (borrower->peers == NULL)
+    if (borrower->peers == nullptr)
         borrower->peers = memory_new(PEER_BORROWER_PEERS_MAX, sizeof *borrower->peers);
     borrower->peers_count = borrower->config.list_peers(borrower->config.context, borrower->peers);
     peer_borrower_send_offers(borrower, now);
@@ -517,7 +517,7 @@ void peer_borrower_step(struct peer_borrower *borrower, struct now now)
         peer_borrower_send_blocks(borrower, &borrower->coins[coin], now);
     peer_borrower_add_held_headers(borrower, now);
     for (enum coin coin = 0; coin < COINS_COUNT; coin++) {
-        if (borrower->coins[coin].standings != NULL)
+        if (borrower->coins[coin].standings != nullptr)
             step_coin(borrower, &borrower->coins[coin], now);
     }
     peer_borrower_send_polls(borrower);
@@ -550,9 +550,9 @@ void peer_borrower_receive(struct peer_borrower *borrower, uint32_t peer,
     bool is_template = message->type == PEER_TEMPLATE;
     struct loan *loan =
         peer_borrower_find_loan(borrower, is_template ? message->coin : COIN_OWN, peer);
-    if (loan != NULL && is_template)
+    if (loan != nullptr && is_template)
         receive_template(borrower, loan, &message->block_template, now);
-    else if (loan != NULL && loan->fetch.requested > 0)
+    else if (loan != nullptr && loan->fetch.requested > 0)
         peer_borrower_receive_headers(borrower, loan, &message->items, now);
     else if (!is_template)
         peer_borrower_receive_polled(borrower, peer, &message->items, now);
@@ -564,7 +564,7 @@ void peer_borrower_trust(struct peer_borrower *borrower, const struct loan_trust
         for (size_t i = 0; i < borrower->trust.barred_count[coin]; i++) {
             const struct node_id *id = &borrower->trust.barred[coin][i];
             struct standing *standing = find_standing(&borrower->coins[coin], id);
-            if (standing != NULL && !has_lasting_bar(trust, coin, id))
+            if (standing != nullptr && !has_lasting_bar(trust, coin, id))
                 *standing = (struct standing){.lender = standing->lender};
         }
     }
@@ -576,13 +576,13 @@ void peer_borrower_want(struct peer_borrower *borrower, enum coin coin, bool is_
     struct coin_loans *borrowing = &borrower->coins[coin];
     if (borrowing->is_wanted == is_wanted)
         return;
-    if (borrowing->standings == NULL)
+    if (borrowing->standings == nullptr)
         borrowing->standings = memory_new(STANDINGS_MAX, sizeof *borrowing->standings);
     borrowing->is_wanted = is_wanted;
     borrowing->ask_at = (struct mono_time){};
     // If borrowing stops and starts again between two steps, the loan survives. The node has
     // dropped its template, though, and must get it again.
-    if (borrowing->present != NULL)
+    if (borrowing->present != nullptr)
         borrowing->present->is_new = true;
     borrower->has_news = true;
 }
@@ -590,7 +590,7 @@ void peer_borrower_want(struct peer_borrower *borrower, enum coin coin, bool is_
 void peer_borrower_leave(struct peer_borrower *borrower, enum coin coin, const struct node_id *id)
 {
     struct standing *standing = find_standing(&borrower->coins[coin], id);
-    if (standing == NULL || hash_is_zero(&id->hash))
+    if (standing == nullptr || hash_is_zero(&id->hash))
         return;
     standing->is_accused = true;
     borrower->has_news = true;
@@ -605,7 +605,7 @@ void peer_borrower_peer_closed(struct peer_borrower *borrower, uint32_t peer)
 {
     for (enum coin coin = 0; coin < COINS_COUNT; coin++) {
         struct loan *loan = peer_borrower_find_loan(borrower, coin, peer);
-        if (loan == NULL)
+        if (loan == nullptr)
             continue;
         loan->is_closed = true;
         borrower->has_news = true;
@@ -635,7 +635,7 @@ void peer_borrower_stats(const struct peer_borrower *borrower, enum coin coin, s
         stats->candidates += could_lend && !avoids;
         stats->named += loan_trust_names(&borrower->trust, &peers[i].lender.id.hash);
     }
-    for (size_t i = 0; borrowing->standings != NULL && i < STANDINGS_MAX; i++) {
+    for (size_t i = 0; borrowing->standings != nullptr && i < STANDINGS_MAX; i++) {
         const struct standing *standing = &borrowing->standings[i];
         if (standing->barred_until.ms <= stats->barred_until.ms)
             continue;
@@ -645,6 +645,6 @@ void peer_borrower_stats(const struct peer_borrower *borrower, enum coin coin, s
     }
     for (size_t i = 0; i < LOANS_MAX; i++) {
         const struct loan *loan = borrowing->loans[i];
-        stats->lacks_header |= loan != NULL && loan->check.verdict == LOAN_LACKS_HEADER;
+        stats->lacks_header |= loan != nullptr && loan->check.verdict == LOAN_LACKS_HEADER;
     }
 }

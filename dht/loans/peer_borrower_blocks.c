@@ -22,7 +22,7 @@ void peer_borrower_hand_over(struct peer_borrower *borrower, const struct loan_b
     struct unanswered_block *hand_over = memory_new(1, sizeof *hand_over);
     *hand_over =
         (struct unanswered_block){.next = borrowing->hand_overs,
-                                  .block = {block->coin, block->lender, block->id, {NULL, 0}},
+                                  .block = {block->coin, block->lender, block->id, {nullptr, 0}},
                                   .message = peer_message_pack(&message),
                                   .request = message.request,
                                   .until = MONO_NEVER};
@@ -40,7 +40,7 @@ static void remove_at(struct unanswered_block **place)
 
 void peer_borrower_free_blocks(struct coin_loans *borrowing)
 {
-    while (borrowing->hand_overs != NULL)
+    while (borrowing->hand_overs != nullptr)
         remove_at(&borrowing->hand_overs);
 }
 
@@ -77,7 +77,7 @@ void peer_borrower_send_blocks(struct peer_borrower *borrower, struct coin_loans
                                struct now now)
 {
     size_t count = 0;
-    for (struct unanswered_block **place = &borrowing->hand_overs; *place != NULL;) {
+    for (struct unanswered_block **place = &borrowing->hand_overs; *place != nullptr;) {
         struct unanswered_block *hand_over = *place;
         if (!mono_is_due(hand_over->until, now))
             attempt(borrower, hand_over, now);
@@ -99,9 +99,10 @@ void peer_borrower_receive_receipt(struct peer_borrower *borrower, uint32_t peer
         message->receipt < LOAN_RECEIPT_NONE ? message->receipt : LOAN_RECEIPT_NONE;
     for (enum coin coin = 0; coin < COINS_COUNT; coin++) {
         struct unanswered_block **place = &borrower->coins[coin].hand_overs;
-        while (*place != NULL && ((*place)->request != message->request || (*place)->peer != peer))
+        while (*place != nullptr &&
+               ((*place)->request != message->request || (*place)->peer != peer))
             place = &(*place)->next;
-        if (*place != NULL)
+        if (*place != nullptr)
             finish(borrower, place, receipt);
     }
 }

@@ -20,7 +20,7 @@ void peer_borrower_end_bulk(struct peer_borrower *borrower, const struct loan *l
 {
     if (borrower->bulk.loan != loan)
         return;
-    borrower->bulk.loan = NULL;
+    borrower->bulk.loan = nullptr;
     buffer_clear(&borrower->bulk.held);
 }
 
@@ -29,7 +29,8 @@ static bool must_wait(const struct peer_borrower *borrower, const struct loan *l
     const struct bulk_headers *bulk = &borrower->bulk;
     if (bulk->loan == loan)
         return bulk->held.size > 0;
-    return bulk->loan != NULL && !bulk->loan->is_scout && loan != borrower->coins[COIN_OWN].present;
+    return bulk->loan != nullptr && !bulk->loan->is_scout &&
+           loan != borrower->coins[COIN_OWN].present;
 }
 
 // wanted: zeros for the peer's best chain.
@@ -95,7 +96,7 @@ static void use_answer(struct peer_borrower *borrower, struct loan *loan,
     loan->usable_at = now.mono;
     loan->current_at = now.mono;
     fetch->last = last;
-    if (borrower->bulk.loan == NULL)
+    if (borrower->bulk.loan == nullptr)
         borrower->bulk.loan = loan;
 }
 
@@ -109,7 +110,7 @@ void peer_borrower_receive_headers(struct peer_borrower *borrower, struct loan *
     if (headers->size > loan->fetch.requested * CHAIN_HEADER_SIZE ||
         (is_bulk && bulk->held.size > 0))
         return;
-    if (!is_bulk || chain->hash_ahead == NULL || headers->size == 0) {
+    if (!is_bulk || chain->hash_ahead == nullptr || headers->size == 0) {
         use_answer(borrower, loan, headers, now);
         return;
     }
@@ -148,7 +149,7 @@ void peer_borrower_send_polls(struct peer_borrower *borrower)
     for (size_t i = 0; borrower->wants_poll && i < POLLED_PEERS && i < borrower->peers_count; i++) {
         uint32_t peer = borrower->peers[borrower->polled_count++ % borrower->peers_count].number;
         const struct loan *loan = peer_borrower_find_loan(borrower, COIN_OWN, peer);
-        if (loan == NULL || loan->fetch.requested == 0)
+        if (loan == nullptr || loan->fetch.requested == 0)
             send_request(borrower, peer, &(struct header_fetch){.requested = HEADERS_FEW},
                          &(struct hash256){});
     }

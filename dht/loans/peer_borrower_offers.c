@@ -19,7 +19,7 @@ struct offered_block {
     struct offered_block *next; // the next newer one, which may build on this one
     struct hash256 id, prev;
     struct shared_bytes *alone;      // EMPTY_BLOCK
-    struct shared_bytes *with_share; // BLOCK; NULL for a solo block
+    struct shared_bytes *with_share; // BLOCK; nullptr for a solo block
     struct offer_receiver receivers[PEER_BORROWER_PEERS_MAX];
     size_t receivers_count;
 };
@@ -36,7 +36,7 @@ void peer_borrower_offer(struct peer_borrower *borrower, const struct loan_offer
         block->with_share = peer_message_pack(&(struct peer_message){
             .type = PEER_BLOCK, .share = offer->share, .body = offer->block});
     struct offered_block **place = &borrower->offers;
-    while (*place != NULL)
+    while (*place != nullptr)
         place = &(*place)->next;
     *place = block;
     borrower->has_news = true;
@@ -45,10 +45,10 @@ void peer_borrower_offer(struct peer_borrower *borrower, const struct loan_offer
 void peer_borrower_withdraw(struct peer_borrower *borrower, const struct hash256 *id)
 {
     struct offered_block **place = &borrower->offers;
-    while (*place != NULL && !hash_equal(&(*place)->id, id))
+    while (*place != nullptr && !hash_equal(&(*place)->id, id))
         place = &(*place)->next;
     struct offered_block *block = *place;
-    if (block == NULL)
+    if (block == nullptr)
         return;
     *place = block->next;
     shared_bytes_release(block->alone);
@@ -58,7 +58,7 @@ void peer_borrower_withdraw(struct peer_borrower *borrower, const struct hash256
 
 void peer_borrower_free_offers(struct peer_borrower *borrower)
 {
-    while (borrower->offers != NULL)
+    while (borrower->offers != nullptr)
         peer_borrower_withdraw(borrower, &borrower->offers->id);
 }
 
@@ -68,7 +68,7 @@ static void send_block(const struct peer_borrower *borrower, const struct offere
                        const struct loan_peer *peer, bool is_first)
 {
     const struct peer_borrower_config *config = &borrower->config;
-    if (block->with_share != NULL && is_first)
+    if (block->with_share != nullptr && is_first)
         config->send(config->context, peer->number, TRANSPORT_LANE_URGENT, PEER_BLOCK,
                      block->with_share);
     config->send(config->context, peer->number, TRANSPORT_LANE_URGENT, PEER_EMPTY_BLOCK,
@@ -82,7 +82,7 @@ static bool is_due(const struct peer_borrower *borrower, const struct offered_bl
         return false;
     const struct loan *loan = peer_borrower_find_loan(borrower, COIN_OWN, receiver->peer);
     int64_t offered_ms = receiver->last_at.ms - receiver->first_at.ms;
-    return (loan != NULL && loan->size > 0 && hash_equal(&loan->check.prev, &block->prev)) ||
+    return (loan != nullptr && loan->size > 0 && hash_equal(&loan->check.prev, &block->prev)) ||
            has_passed(receiver->first_at, PAUSE_FACTOR * offered_ms, now);
 }
 
@@ -107,7 +107,7 @@ static struct offer_receiver offer_to(const struct peer_borrower *borrower,
 void peer_borrower_send_offers(struct peer_borrower *borrower, struct now now)
 {
     struct offer_receiver connected[PEER_BORROWER_PEERS_MAX];
-    for (struct offered_block *block = borrower->offers; block != NULL; block = block->next) {
+    for (struct offered_block *block = borrower->offers; block != nullptr; block = block->next) {
         for (size_t i = 0; i < borrower->peers_count; i++)
             connected[i] = offer_to(borrower, block, &borrower->peers[i], now);
         block->receivers_count = borrower->peers_count;

@@ -17,7 +17,7 @@ struct loan *peer_borrower_find_scout(const struct peer_borrower *borrower, uint
         if (borrower->scouts[i]->peer.number == peer)
             return borrower->scouts[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 static void remove_unwanted(struct peer_borrower *borrower, bool are_wanted, struct now now)
@@ -45,7 +45,7 @@ static void add_missing(struct peer_borrower *borrower, struct now now)
 {
     for (size_t i = 0; i < borrower->peers_count; i++) {
         const struct loan_peer *peer = &borrower->peers[i];
-        if (peer_borrower_find_scout(borrower, peer->number) != NULL ||
+        if (peer_borrower_find_scout(borrower, peer->number) != nullptr ||
             peer_borrower_may_lend(borrower, COIN_OWN, peer, now))
             continue;
         struct loan *scout = peer_borrower_begin_loan(borrower, COIN_OWN, peer, now);
@@ -74,7 +74,7 @@ bool peer_borrower_step_scouts(struct peer_borrower *borrower, bool are_wanted, 
         if (scout->peer.is_outbound && scout->check.verdict == LOAN_CURRENT && held++ < HELD_MAX)
             config->hold(config->context, scout->peer.number, mono_after(now.mono, LOAN_BEHIND_MS));
     }
-    if (borrower->coins[COIN_OWN].present != NULL)
+    if (borrower->coins[COIN_OWN].present != nullptr)
         return false;
     config->node.tips_seen(config->node.context, tips, count);
     return count > 0;

@@ -65,21 +65,21 @@ struct unanswered_block {
 struct coin_loans {
     enum coin coin;
     bool is_wanted;
-    struct loan *present;          // one of `loans`, or NULL
-    struct loan *loans[LOANS_MAX]; // NULL: a free slot
+    struct loan *present;          // one of `loans`, or nullptr
+    struct loan *loans[LOANS_MAX]; // nullptr: a free slot
     struct hash256 tip;            // prev of the last template that the node got
     struct mono_time tip_at;
     struct mono_time rotate_at;
     struct mono_time ask_at;             // when to ask the next candidate
     struct mono_time want_peers_at;      // MONO_NEVER while there is no search
     struct node_id lost_lender;          // its connection has ended; zero once it is dialled
-    struct standing *standings;          // STANDINGS_MAX; NULL until the coin is borrowed
+    struct standing *standings;          // STANDINGS_MAX; nullptr until the coin is borrowed
     struct unanswered_block *hand_overs; // newest first
 };
 
 // A large answer, which waits for the hashes of its headers. One loan at a time gets such answers.
 struct bulk_headers {
-    struct loan *loan; // the loan that gets large answers, or NULL
+    struct loan *loan; // the loan that gets large answers, or nullptr
     struct buffer held;
     uint64_t hashes; // result of hash_ahead, to pass to is_ready
 };
@@ -96,7 +96,7 @@ struct peer_borrower {
     struct coin_loans coins[COINS_COUNT];
     struct loan_trust trust;
     struct mono_time seek_at; // when to dial the named lenders again
-    struct loan_peer *peers;  // PEER_BORROWER_PEERS_MAX, as of this step; NULL before the first
+    struct loan_peer *peers;  // PEER_BORROWER_PEERS_MAX, as of this step; nullptr before the first
     size_t peers_count;
     struct loan *scouts[PEER_BORROWER_PEERS_MAX]; // oldest first
     size_t scouts_count;

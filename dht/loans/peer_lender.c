@@ -17,7 +17,7 @@ static const struct token_limit blocks_allowed = {.count = 1, .per_ms = 1000, .b
 #define OWED_MAX 16
 
 struct owed_receipt {
-    struct shared_bytes *block; // NULL: a free slot
+    struct shared_bytes *block; // nullptr: a free slot
     enum coin coin;
     uint32_t peer;
     uint32_t request;
@@ -47,7 +47,7 @@ struct peer_lender {
 static struct shared_bytes *pack_template(enum coin coin, const struct bytes_view *bytes)
 {
     struct peer_message message = {.type = PEER_TEMPLATE, .coin = coin};
-    if (bytes != NULL)
+    if (bytes != nullptr)
         message.block_template = *bytes;
     return peer_message_pack(&message);
 }
@@ -57,13 +57,13 @@ struct peer_lender *peer_lender_new(const struct peer_lender_config *config)
     struct peer_lender *lender = memory_new(1, sizeof *lender);
     lender->config = *config;
     for (enum coin coin = 0; coin < COINS_COUNT; coin++)
-        lender->offers[coin].message = pack_template(coin, NULL);
+        lender->offers[coin].message = pack_template(coin, nullptr);
     return lender;
 }
 
 void peer_lender_free(struct peer_lender *lender)
 {
-    if (lender == NULL)
+    if (lender == nullptr)
         return;
     for (enum coin coin = 0; coin < COINS_COUNT; coin++)
         shared_bytes_release(lender->offers[coin].message);
@@ -75,8 +75,8 @@ void peer_lender_free(struct peer_lender *lender)
 void peer_lender_set(struct peer_lender *lender, enum coin coin, const struct bytes_view *bytes)
 {
     struct offer *offer = &lender->offers[coin];
-    assert(bytes == NULL || (bytes->size > 0 && bytes->size <= LOAN_TEMPLATE_MAX));
-    if (bytes == NULL && !offer->has_template)
+    assert(bytes == nullptr || (bytes->size > 0 && bytes->size <= LOAN_TEMPLATE_MAX));
+    if (bytes == nullptr && !offer->has_template)
         return;
     struct shared_bytes *message = pack_template(coin, bytes);
     if (message->size != offer->message->size ||
@@ -86,7 +86,7 @@ void peer_lender_set(struct peer_lender *lender, enum coin coin, const struct by
     }
     shared_bytes_release(offer->message);
     offer->message = message;
-    offer->has_template = bytes != NULL;
+    offer->has_template = bytes != nullptr;
 }
 
 bool peer_lender_has_news(const struct peer_lender *lender)
@@ -184,7 +184,7 @@ static void owe_receipt(struct peer_lender *lender, uint32_t peer,
                         const struct peer_message *message, struct now now)
 {
     for (size_t i = 0; i < OWED_MAX; i++) {
-        if (lender->owed[i].block != NULL)
+        if (lender->owed[i].block != nullptr)
             continue;
         lender->owed[i] =
             (struct owed_receipt){.block = shared_bytes_new(message->body.data, message->body.size),
@@ -201,14 +201,14 @@ void peer_lender_send_receipts(struct peer_lender *lender, struct now now)
     const struct loan_lender_events *node = &lender->config.node;
     for (size_t i = 0; i < OWED_MAX; i++) {
         struct owed_receipt *owed = &lender->owed[i];
-        if (owed->block == NULL)
+        if (owed->block == nullptr)
             continue;
         const struct bytes_view bytes = {owed->block->data, owed->block->size};
         enum loan_receipt receipt = node->block_handed_over(node->context, owed->coin, &bytes);
         if (receipt >= LOAN_RECEIPT_NONE && !mono_is_due(owed->until, now))
             continue;
         shared_bytes_release(owed->block);
-        owed->block = NULL;
+        owed->block = nullptr;
         send_receipt(lender, owed->peer, owed->request, receipt);
     }
 }
@@ -221,7 +221,7 @@ static void receive_block(struct peer_lender *lender, uint32_t peer, struct toke
     enum loan_receipt receipt = LOAN_RECEIPT_NO_TEMPLATE;
     if (!token_bucket_take(blocks, &blocks_allowed, 1, now.mono))
         return;
-    if (node->block_handed_over != NULL)
+    if (node->block_handed_over != nullptr)
         receipt = node->block_handed_over(node->context, message->coin, &message->body);
     // Refund the token: a submitted block has cost a miner real work.
     if (receipt == LOAN_RECEIPT_SUBMITTED || receipt == LOAN_RECEIPT_LATER)

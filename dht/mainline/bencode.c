@@ -7,7 +7,7 @@
 // Reads the next byte only if it is this one.
 static bool skip(struct reader *reader, char byte)
 {
-    return reader->left > 0 && reader->at[0] == (uint8_t)byte && read_view(reader, 1) != NULL;
+    return reader->left > 0 && reader->at[0] == (uint8_t)byte && read_view(reader, 1) != nullptr;
 }
 
 // Reads a number in its shortest form, and the byte that ends it.

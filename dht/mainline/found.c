@@ -61,7 +61,7 @@ static bool gives_way(const struct found_entry *entry, bool is_valid_namer)
     return entry->has_valid_namer == is_valid_namer ? entry->result.namers <= 1 : is_valid_namer;
 }
 
-// NULL if there is no room.
+// nullptr if there is no room.
 static struct found_entry *entry_of(struct mainline_found *found, const struct endpoint *endpoint,
                                     bool is_valid_namer)
 {
@@ -73,7 +73,7 @@ static struct found_entry *entry_of(struct mainline_found *found, const struct e
                                              : (size_t)env_random_below(found->env, ENTRIES_MAX);
     struct found_entry *entry = &found->entries[slot];
     if (!gives_way(entry, is_valid_namer))
-        return NULL;
+        return nullptr;
     *entry = (struct found_entry){.result.endpoint = *endpoint, .lot = env_random_u64(found->env)};
     return entry;
 }
@@ -97,7 +97,7 @@ void mainline_found_add(struct mainline_found *found, const struct endpoint *fro
         if (!mainline_endpoint_is_usable(&answer->values[i], found->scope))
             continue;
         struct found_entry *entry = entry_of(found, &answer->values[i], is_valid);
-        if (entry == NULL || is_named_by(entry, namer))
+        if (entry == nullptr || is_named_by(entry, namer))
             continue;
         entry->named_by[namer / 64] |= (uint64_t)1 << (namer % 64);
         entry->has_valid_namer = entry->has_valid_namer || is_valid;
@@ -183,14 +183,14 @@ static size_t consider(const struct mainline_found *found, struct found_entry *e
     return count + 1;
 }
 
-// A random one of the open entries that this DHT node named, or NULL.
+// A random one of the open entries that this DHT node named, or nullptr.
 static struct found_entry *find_open(struct mainline_found *found, size_t namer)
 {
-    struct found_entry *drawn = NULL;
+    struct found_entry *drawn = nullptr;
     for (size_t i = 0; i < found->count; i++) {
         struct found_entry *entry = &found->entries[i];
         if (entry->choice == ENTRY_OPEN && is_named_by(entry, namer) &&
-            (drawn == NULL || entry->lot < drawn->lot))
+            (drawn == nullptr || entry->lot < drawn->lot))
             drawn = entry;
     }
     return drawn;
@@ -210,7 +210,7 @@ static size_t draw(struct mainline_found *found, const struct endpoint *own,
     while (left > 0 && count < DRAWN_MAX) {
         size_t i = (size_t)env_random_below(found->env, left);
         struct found_entry *entry = find_open(found, namers[i]);
-        if (entry == NULL)
+        if (entry == nullptr)
             namers[i] = namers[--left];
         else
             count = consider(found, entry, own, results, count);

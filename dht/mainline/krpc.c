@@ -10,13 +10,13 @@ void krpc_query_encode(const struct krpc_query *query, struct buffer *out)
     bencode_write_string(out, query->id.bytes, MAINLINE_ID_SIZE);
     write_text(out, "9:info_hash");
     bencode_write_string(out, query->info_hash.bytes, MAINLINE_ID_SIZE);
-    if (query->token != NULL) {
+    if (query->token != nullptr) {
         write_text(out, "4:port");
         bencode_write_integer(out, query->port);
         write_text(out, "5:token");
         bencode_write_string(out, query->token->bytes, query->token->size);
     }
-    write_text(out, query->token != NULL ? "e1:q13:announce_peer" : "e1:q9:get_peers");
+    write_text(out, query->token != nullptr ? "e1:q13:announce_peer" : "e1:q9:get_peers");
     write_text(out, "2:roi1e1:t");
     bencode_write_string(out, query->transaction.bytes, sizeof query->transaction.bytes);
     write_text(out, "1:y1:qe");
@@ -27,7 +27,7 @@ static struct reader find_string(const struct bencode *dictionary, const char *k
 {
     struct bencode value;
     if (!bencode_find(dictionary, key, BENCODE_STRING, &value))
-        return reader_init(NULL, 0);
+        return reader_init(nullptr, 0);
     return reader_init(value.content.data, value.content.size);
 }
 

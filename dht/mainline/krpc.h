@@ -27,7 +27,7 @@ struct krpc_query {
     struct krpc_transaction transaction;
     struct mainline_id id; // of the sender
     struct mainline_id info_hash;
-    const struct krpc_token *token; // announce_peer; NULL: get_peers
+    const struct krpc_token *token; // announce_peer; nullptr: get_peers
     uint16_t port;                  // announce_peer
 };
 

@@ -26,7 +26,7 @@ struct mainline_candidate {
     enum candidate_state state;
     bool is_valid; // its id is valid by BEP 42
     uint8_t retries;
-    struct sent_query *source; // whose answer named it; NULL: a saved or bootstrap node
+    struct sent_query *source; // whose answer named it; nullptr: a saved or bootstrap node
     struct sent_query *query;  // the latest one to it
 };
 
@@ -90,7 +90,7 @@ static struct mainline_candidate *find(struct mainline_lookup *lookup,
         if (endpoint_equal(&lookup->candidates[i].endpoint, endpoint))
             return &lookup->candidates[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 static void set_id(const struct mainline_lookup *lookup, struct mainline_candidate *candidate,
@@ -118,7 +118,7 @@ static void add(struct mainline_lookup *lookup, const struct mainline_node *node
 
 void mainline_lookup_add(struct mainline_lookup *lookup, const struct mainline_node *node)
 {
-    add(lookup, node, NULL);
+    add(lookup, node, nullptr);
 }
 
 void mainline_lookup_add_bootstrap(struct mainline_lookup *lookup, const struct endpoint *endpoint)
@@ -126,14 +126,14 @@ void mainline_lookup_add_bootstrap(struct mainline_lookup *lookup, const struct 
     struct mainline_candidate candidate = {
         .endpoint = *endpoint, .is_valid = true, .retries = BOOTSTRAP_TRIES - 1};
     memset(candidate.distance.bytes, 0xff, MAINLINE_ID_SIZE);
-    if (find(lookup, endpoint) == NULL)
+    if (find(lookup, endpoint) == nullptr)
         insert(lookup, &candidate);
 }
 
 void mainline_lookup_skip(struct mainline_lookup *lookup, const struct endpoint *endpoint)
 {
     struct mainline_candidate *candidate = find(lookup, endpoint);
-    if (candidate != NULL && candidate->state == WAITING && candidate->query == NULL &&
+    if (candidate != nullptr && candidate->state == WAITING && candidate->query == nullptr &&
         candidate->retries == 0)
         candidate->state = FAILED;
 }
@@ -154,14 +154,14 @@ struct lookup_walk {
 // the later its remaining nodes are queried.
 static unsigned distrust(const struct mainline_candidate *candidate)
 {
-    return candidate->source == NULL ? 0 : candidate->source->misses / MISSES_TOLERATED;
+    return candidate->source == nullptr ? 0 : candidate->source->misses / MISSES_TOLERATED;
 }
 
-// The one to query first; either may be NULL.
+// The one to query first; either may be nullptr.
 static struct mainline_candidate *better(struct mainline_candidate *a, struct mainline_candidate *b)
 {
-    if (a == NULL || b == NULL)
-        return a == NULL ? b : a;
+    if (a == nullptr || b == nullptr)
+        return a == nullptr ? b : a;
     if (distrust(a) != distrust(b))
         return distrust(a) < distrust(b) ? a : b;
     return a < b ? a : b;
@@ -200,24 +200,24 @@ static void begin_closing(struct mainline_lookup *lookup)
     }
 }
 
-// The node to query next, or NULL. Closes the open queries once none of them matters.
+// The node to query next, or nullptr. Closes the open queries once none of them matters.
 static struct mainline_candidate *choose(struct mainline_lookup *lookup)
 {
     struct lookup_walk walk = walk_nearest(lookup);
     if (walk.expects_valid)
-        return better(walk.valid, lookup->invalid_count < INVALID_QUERIES ? walk.nearest : NULL);
+        return better(walk.valid, lookup->invalid_count < INVALID_QUERIES ? walk.nearest : nullptr);
     if (walk.answered_valid < MAINLINE_NEAREST)
-        return walk.nearest != NULL ? walk.nearest : walk.other;
+        return walk.nearest != nullptr ? walk.nearest : walk.other;
     if (!lookup->is_closing) {
         begin_closing(lookup);
         walk = walk_nearest(lookup);
     }
-    if (walk.nearest != NULL || walk.expects_any)
+    if (walk.nearest != nullptr || walk.expects_any)
         return walk.nearest;
     for (size_t i = 0; i < lookup->queries_count; i++)
         lookup->queries[i].deadline = MONO_NEVER;
     lookup->open_count = 0;
-    return NULL;
+    return nullptr;
 }
 
 bool mainline_lookup_next(struct mainline_lookup *lookup,
@@ -225,8 +225,8 @@ bool mainline_lookup_next(struct mainline_lookup *lookup,
                           struct endpoint *to)
 {
     struct mainline_candidate *candidate =
-        lookup->open_count < MAINLINE_PARALLEL ? choose(lookup) : NULL;
-    if (candidate == NULL || lookup->queries_count == MAINLINE_QUERIES_MAX)
+        lookup->open_count < MAINLINE_PARALLEL ? choose(lookup) : nullptr;
+    if (candidate == nullptr || lookup->queries_count == MAINLINE_QUERIES_MAX)
         return false;
     candidate->state = ASKED;
     candidate->query = &lookup->queries[lookup->queries_count++];
@@ -244,7 +244,7 @@ static struct mainline_candidate *close_query(struct mainline_lookup *lookup,
                                               struct sent_query *query)
 {
     struct mainline_candidate *candidate = find(lookup, &query->to);
-    assert(candidate != NULL);
+    assert(candidate != nullptr);
     query->deadline = MONO_NEVER;
     lookup->open_count--;
     return candidate;
@@ -253,7 +253,7 @@ static struct mainline_candidate *close_query(struct mainline_lookup *lookup,
 static void fail(const struct mainline_lookup *lookup, struct mainline_candidate *candidate)
 {
     candidate->state = FAILED;
-    if (candidate->source != NULL)
+    if (candidate->source != nullptr)
         candidate->source->misses++;
     if (candidate->retries > 0 && !lookup->has_answer) {
         candidate->retries--;

@@ -125,7 +125,7 @@ static void round_clear(struct mainline_round *round)
 
 void mainline_free(struct mainline *mainline)
 {
-    if (mainline == NULL)
+    if (mainline == nullptr)
         return;
     round_clear(&mainline->round);
     free(mainline);
@@ -148,12 +148,12 @@ struct mainline_id mainline_info_hash(const struct membership *membership,
     crypto_generichash_state state;
     struct mainline_id info_hash;
     uint8_t hash[32];
-    crypto_generichash_init(&state, NULL, 0, sizeof hash);
+    crypto_generichash_init(&state, nullptr, 0, sizeof hash);
     crypto_generichash_update(&state, (const uint8_t *)label, sizeof label - 1);
     crypto_generichash_update(&state, membership->pool_id.bytes, sizeof membership->pool_id.bytes);
     if (membership->is_private) {
-        crypto_generichash(hash, sizeof hash, membership->secret, sizeof membership->secret, NULL,
-                           0);
+        crypto_generichash(hash, sizeof hash, membership->secret, sizeof membership->secret,
+                           nullptr, 0);
         crypto_generichash_update(&state, hash, sizeof hash);
     }
     crypto_generichash_update(&state, block->bytes, sizeof block->bytes);
@@ -512,7 +512,7 @@ void mainline_set_block(struct mainline *mainline, const struct hash256 *block,
         mainline->before_until = mono_after(now.mono, BEFORE_MS);
     mainline->blocks[0] = *block;
     mainline->blocks_count = 1;
-    if (before != NULL && !hash_equal(before, block))
+    if (before != nullptr && !hash_equal(before, block))
         mainline->blocks[mainline->blocks_count++] = *before;
 }
 

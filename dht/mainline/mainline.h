@@ -56,7 +56,7 @@ void mainline_save(const struct mainline *mainline, struct buffer *out);
 // False if the bytes are damaged; then nothing changes.
 bool mainline_load(struct mainline *mainline, const void *data, size_t size);
 
-// The block of the topic keys, and the one before it or NULL.
+// The block of the topic keys, and the one before it or nullptr.
 void mainline_set_block(struct mainline *mainline, const struct hash256 *block,
                         const struct hash256 *before, struct now now);
 void mainline_set_standing(struct mainline *mainline, const struct mainline_standing *standing,

@@ -51,13 +51,13 @@ static struct own_address *address_of(struct network *network, enum ip_family fa
 {
     switch (family) {
     case IP_NONE:
-        return NULL;
+        return nullptr;
     case IP_V4:
         return &network->addresses[0];
     case IP_V6:
         return &network->addresses[1];
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool is_set(const struct endpoint *endpoint)
@@ -201,7 +201,7 @@ void network_vote(void *context, const struct endpoint *teller, const struct end
     struct now now = network->now;
     struct own_address *own = address_of(network, own_endpoint->address.family);
     struct endpoint candidate = {own_endpoint->address, network->config.port};
-    if (own == NULL || own->is_fixed)
+    if (own == nullptr || own->is_fixed)
         return;
     // Members of a club in the same home must not replace a mapping with a private address.
     if (!ip_is_public(&candidate.address) && (!network->config.is_crowded || is_set(&own->mapped)))
@@ -393,7 +393,7 @@ static void request_next(struct network *network, struct now now)
     struct own_address *own = network->check.own;
     if (network->check.asked == REQUESTED_MAX ||
         !dht_request_dial_back(network->dht, subject_of(own), is_prover, now)) {
-        network->check.own = NULL;
+        network->check.own = nullptr;
         if (has_failed(network, own))
             fail(network, own, now);
         else
@@ -415,7 +415,7 @@ void network_reached(struct network *network, const struct endpoint *from, struc
 {
     struct own_address *own = address_of(network, from->address.family);
     // A connection from our own network does not prove that the address is public.
-    if (own == NULL || !(network->config.is_crowded || ip_is_public(&from->address)))
+    if (own == nullptr || !(network->config.is_crowded || ip_is_public(&from->address)))
         return;
     own->reached = now.mono;
     if (network->check.own == own && network->check.is_claimed)
@@ -443,7 +443,7 @@ void network_dialled_back(void *context, const struct ip *dialled, bool is_reach
                           struct now now)
 {
     struct address_check *check = &((struct network *)context)->check;
-    if (check->own == NULL)
+    if (check->own == nullptr)
         return;
     const struct ip *subject = &subject_of(check->own)->address;
     if (ip_is_public(subject) && !ip_equal(dialled, subject)) {
@@ -460,18 +460,18 @@ void network_dialled_back(void *context, const struct ip *dialled, bool is_reach
 void network_address_tick(struct network *network, struct now now)
 {
     struct address_check *check = &network->check;
-    if (check->own != NULL && !is_in_question(check->own, now))
-        check->own = NULL; // a peer has arrived, or the mapping has changed
-    for (unsigned i = 0; i < 2 && check->own == NULL; i++) {
+    if (check->own != nullptr && !is_in_question(check->own, now))
+        check->own = nullptr; // a peer has arrived, or the mapping has changed
+    for (unsigned i = 0; i < 2 && check->own == nullptr; i++) {
         if (is_in_question(&network->addresses[i], now))
             *check = (struct address_check){
                 .own = &network->addresses[i], .since = now.mono, .again_at = now.mono};
     }
-    if (check->own == NULL || !mono_is_due(check->again_at, now))
+    if (check->own == nullptr || !mono_is_due(check->again_at, now))
         return;
     if (is_proven(check)) {
         confirm(network, check->own, now);
-        check->own = NULL;
+        check->own = nullptr;
     } else {
         request_next(network, now);
     }
@@ -480,7 +480,7 @@ void network_address_tick(struct network *network, struct now now)
 struct mono_time network_address_deadline(const struct network *network)
 {
     struct mono_time deadline = MONO_NEVER;
-    if (network->check.own != NULL)
+    if (network->check.own != nullptr)
         return network->check.again_at;
     for (unsigned i = 0; i < 2; i++) {
         const struct own_address *own = &network->addresses[i];

@@ -28,8 +28,8 @@ enum uplink { UPLINK_UNKNOWN, UPLINK_FREE, UPLINK_FULL };
 // pings.
 static bool is_witness(const struct stream *stream, struct now now)
 {
-    return stream->phase == STREAM_OPEN && stream->end.reason == NULL && stream->requests == NULL &&
-           now.mono.ms - stream->answered.ms >= PAUSE_MS &&
+    return stream->phase == STREAM_OPEN && stream->end.reason == nullptr &&
+           stream->requests == nullptr && now.mono.ms - stream->answered.ms >= PAUSE_MS &&
            transport_round_trip_ms(stream->transport) != 0;
 }
 
@@ -124,7 +124,7 @@ static void remove_first(struct stream *stream)
 
 void network_requests_free(struct stream *stream)
 {
-    while (stream->requests != NULL)
+    while (stream->requests != nullptr)
         remove_first(stream);
 }
 
@@ -132,14 +132,14 @@ void network_requests_free(struct stream *stream)
 // sends new ones.
 void network_receive_request(struct stream *stream, uint8_t type, const uint8_t *data, size_t size)
 {
-    while (stream->requests != NULL && (stream->requests_count == SERVE_QUEUE_MAX ||
-                                        stream->requests_bytes + size > REQUESTS_MAX))
+    while (stream->requests != nullptr && (stream->requests_count == SERVE_QUEUE_MAX ||
+                                           stream->requests_bytes + size > REQUESTS_MAX))
         remove_first(stream);
-    struct stored_request *request = memory_resize(NULL, 1, sizeof *request + size);
+    struct stored_request *request = memory_resize(nullptr, 1, sizeof *request + size);
     *request = (struct stored_request){.type = type, .size = size};
     memcpy(request->data, data, size);
     struct stored_request **last = &stream->requests;
-    while (*last != NULL)
+    while (*last != nullptr)
         last = &(*last)->next;
     *last = request;
     stream->requests_count++;
@@ -159,10 +159,11 @@ static size_t answers_size(const struct network *network)
 static bool is_ready(struct stream *stream, struct now now)
 {
     struct mono_time when;
-    if (stream->requests == NULL || stream->phase != STREAM_OPEN || stream->end.reason != NULL ||
-        transport_has_output(stream->transport) || stream->queued >= NETWORK_WRITE_QUEUED)
+    if (stream->requests == nullptr || stream->phase != STREAM_OPEN ||
+        stream->end.reason != nullptr || transport_has_output(stream->transport) ||
+        stream->queued >= NETWORK_WRITE_QUEUED)
         return false;
-    if (stream->serve.draft != NULL && !mono_is_due(stream->disk_until, now))
+    if (stream->serve.draft != nullptr && !mono_is_due(stream->disk_until, now))
         when = stream->disk_until;
     else if (serve_is_allowed(&stream->serve, now, &when))
         return true;
@@ -206,14 +207,14 @@ static void answer(struct stream *stream, struct now now)
     buffer_clear(&out);
 }
 
-// The peer that was answered longest ago, or NULL if no peer can be answered now. Peers with few
+// The peer that was answered longest ago, or nullptr if no peer can be answered now. Peers with few
 // requests do not wait behind nodes that sync.
 static struct stream *next_ready(struct network *network, struct now now)
 {
-    struct stream *next = NULL;
+    struct stream *next = nullptr;
     for (size_t i = 0; i < network->streams_count && network->requests_count > 0; i++) {
         struct stream *stream = network->summaries[i].stream;
-        if ((next == NULL || stream->turn < next->turn) && is_ready(stream, now))
+        if ((next == nullptr || stream->turn < next->turn) && is_ready(stream, now))
             next = stream;
     }
     return next;
@@ -229,7 +230,7 @@ void network_answer_all(struct network *network, struct now now)
 {
     size_t given = 0;
     struct stream *stream = next_ready(network, now);
-    while (stream != NULL && answers_size(network) < ANSWERS_MAX && may_answer(network, now)) {
+    while (stream != nullptr && answers_size(network) < ANSWERS_MAX && may_answer(network, now)) {
         if (given >= ANSWERS_TURN) {
             network->wake_at = now.mono;
             return;

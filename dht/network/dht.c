@@ -23,21 +23,21 @@ static void on_joined(void *context, struct now now)
     network->discovery = (struct discovery){.at = now.mono};
 }
 
-// Free slot for the id of another search, or NULL.
+// Free slot for the id of another search, or nullptr.
 static uint64_t *free_slot(struct network *network)
 {
     for (size_t i = 0; i < DISCOVERIES_MAX; i++) {
         if (network->discovery.searches[i] == 0)
             return &network->discovery.searches[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 static void find_records(struct network *network, const struct hash256 *key, unsigned paths,
                          struct now now)
 {
     uint64_t *slot = free_slot(network);
-    if (slot != NULL)
+    if (slot != nullptr)
         *slot = dht_find(network->dht, DHT_SEARCH_RECORDS, key, paths, now);
 }
 
@@ -60,7 +60,7 @@ static void discover(struct network *network, struct now now)
     // Nodes that are new to the DHT send their records anyway; ask some of the others for theirs.
     uint64_t *slot = free_slot(network);
     env_random_bytes(&network->env, key.bytes, sizeof key.bytes);
-    if (slot != NULL)
+    if (slot != nullptr)
         *slot = dht_find(network->dht, DHT_SEARCH_NODES, &key, DHT_PATHS_ROUTINE, now);
 }
 
@@ -95,8 +95,8 @@ static void on_dial_back_requested(void *context, uint64_t ticket, const struct 
     struct network *network = context;
     bool is_usable = network->config.is_crowded || ip_is_public(&to->address);
     struct stream *stream =
-        is_usable ? network_stream_new(network, STREAM_DIAL_BACK, to, now) : NULL;
-    if (stream == NULL) {
+        is_usable ? network_stream_new(network, STREAM_DIAL_BACK, to, now) : nullptr;
+    if (stream == nullptr) {
         dht_dialled(network->dht, ticket, false, now);
         return;
     }
@@ -142,7 +142,7 @@ void network_set_topic_block(struct network *network, const struct hash256 *bloc
     assert(!network->is_busy);
     network->is_deadline_old = true;
     dht_set_block(network->dht, block);
-    if (network->mainline != NULL)
+    if (network->mainline != nullptr)
         mainline_set_block(network->mainline, block, before, network->now);
     network->has_topic = true;
     network->publish_at = network->now.mono;

@@ -48,7 +48,7 @@ void network_add_door(struct network *network, const struct network_seed *seed, 
     if (index == DHT_SEEDS_MAX)
         return;
     struct stream *stream = network_stream(network, network->doors[index].stream);
-    if (stream != NULL && stream->kind == STREAM_KNOCK)
+    if (stream != nullptr && stream->kind == STREAM_KNOCK)
         network_end(stream, "the seed has changed");
     network->doors[index] =
         (struct seed_door){.seed = *seed, .first_at = after_udp(network, UDP_FIRST_MS, now)};
@@ -75,7 +75,7 @@ static bool is_wanted(const struct network *network, const struct seed_door *doo
     const struct endpoint *endpoint = &door->seed.endpoint;
     if (network_has_peer(network) && dht_has_live_node(network->dht) && !door->is_tcp_only)
         return false;
-    return !door->is_own && network_stream(network, door->stream) == NULL &&
+    return !door->is_own && network_stream(network, door->stream) == nullptr &&
            !network_seed_has_udp(network, endpoint, now) &&
            !peers_is_connected(network->peers, &door->key) &&
            !peers_is_banned(network->peers, &endpoint->address, now);
@@ -84,7 +84,7 @@ static bool is_wanted(const struct network *network, const struct seed_door *doo
 static void dial(struct network *network, struct seed_door *door, struct now now)
 {
     struct stream *stream = network_stream_new(network, STREAM_KNOCK, &door->seed.endpoint, now);
-    if (stream == NULL)
+    if (stream == nullptr)
         return;
     door->stream = stream->number;
     network->dialled++;
@@ -107,7 +107,7 @@ void network_knock_tick(struct network *network, struct now now)
     network->knock_at = mono_after(now.mono, network_has_peer(network) ? LOOK_MS : LOOK_ALONE_MS);
 }
 
-// The door of this knock; NULL if another seed has replaced it.
+// The door of this knock; nullptr if another seed has replaced it.
 static struct seed_door *door_of(const struct stream *stream)
 {
     struct network *network = stream->network;
@@ -115,7 +115,7 @@ static struct seed_door *door_of(const struct stream *stream)
         if (network->doors[i].stream == stream->number)
             return &network->doors[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 void network_knock_connected(struct stream *stream, struct now now)
@@ -136,7 +136,7 @@ static bool displace_dials(const struct stream *stream, const struct transport_k
     const struct network *network = stream->network;
     for (size_t i = 0; i < network->streams_count; i++) {
         struct stream *other = network->summaries[i].stream;
-        if (other->kind != STREAM_OUTBOUND || other->end.reason != NULL ||
+        if (other->kind != STREAM_OUTBOUND || other->end.reason != nullptr ||
             memcmp(&other->dial.key, key, sizeof *key) != 0 || other->is_punch)
             continue;
         if (other->phase != STREAM_CONNECTING)
@@ -209,23 +209,23 @@ void network_knock_received(struct stream *stream, struct bytes_view data, struc
         network_end(stream, "knock finished");
     stream_knock_clear(stream->knock);
     free(stream->knock);
-    stream->knock = NULL;
+    stream->knock = nullptr;
 }
 
 void network_knock_ended(const struct stream *stream, struct now now)
 {
     struct seed_door *door = door_of(stream);
-    if (door == NULL)
+    if (door == nullptr)
         return;
     door->knocked = now.mono;
     if (stream->end.is_postponed) {
         door->stream = 0;
         door->state = NETWORK_SEED_UNKNOWN;
         door->first_at = mono_after(now.mono, PEERS_POSTPONE_MS);
-        peers_postpone(stream->network->peers, NULL, now);
+        peers_postpone(stream->network->peers, nullptr, now);
     } else if (stream->phase == STREAM_CONNECTING) {
         door->state = NETWORK_SEED_SILENT;
-    } else if (stream->knock != NULL) { // no answer has arrived
+    } else if (stream->knock != nullptr) { // no answer has arrived
         door->state = NETWORK_SEED_REFUSES;
     }
 }
@@ -259,7 +259,7 @@ struct bytes_view network_receive_opening(struct stream *stream, struct bytes_vi
     opening->size += (uint8_t)taken;
     opening->is_awaited = taken < missing;
     if (opening->is_awaited)
-        return (struct bytes_view){NULL, 0};
+        return (struct bytes_view){nullptr, 0};
     if (stream_knock_open(opening->bytes, config->identity, config->membership, &keys))
         answer_knock(stream, &keys, now);
     else

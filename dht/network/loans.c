@@ -14,7 +14,7 @@ static size_t list_peers(void *context, struct loan_peer peers[PEER_BORROWER_PEE
     for (size_t i = 0; i < network->streams_count && count < PEER_BORROWER_PEERS_MAX; i++) {
         const struct stream *stream = network->summaries[i].stream;
         struct peers_view view;
-        if (stream->phase != STREAM_OPEN || stream->end.reason != NULL ||
+        if (stream->phase != STREAM_OPEN || stream->end.reason != nullptr ||
             !peers_view(network->peers, stream->number, &view) ||
             hash_is_zero(&view.connection.id.hash))
             continue;

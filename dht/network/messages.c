@@ -46,7 +46,7 @@ static void on_block(void *context, const struct hash256 *id, const struct chain
 static enum gossip_pong ping(void *context, uint32_t peer, struct now now)
 {
     struct stream *stream = network_stream(context, peer);
-    if (stream == NULL)
+    if (stream == nullptr)
         return GOSSIP_PONG_AWAITED;
     enum gossip_pong pong = gossip_pong_of(stream->transport, now);
     transport_ping(stream->transport, now);
@@ -214,7 +214,7 @@ static bool admits_block(struct stream *stream, const struct transport_announcem
         return skip(stream, announcement, now);
     if (!chain->has_share(chain->context, &id))
         receive_share(stream, &message, now);
-    if (stream->end.reason != NULL)
+    if (stream->end.reason != nullptr)
         return false;
     if (stream->arriving[what] > 0 ||
         !gossip_awaits_block(network->gossip, stream->number, &id, coin)) {
@@ -230,7 +230,7 @@ static bool admits_block(struct stream *stream, const struct transport_announcem
 static bool drop_block(struct network *network, enum peer_message_type type, struct now now)
 {
     enum coin coin = peer_block_coin(type);
-    struct stream *worst = NULL;
+    struct stream *worst = nullptr;
     uint64_t worst_cost = 0;
     size_t total = 0;
     for (size_t i = 0; i < network->streams_count; i++) {
@@ -246,7 +246,7 @@ static bool drop_block(struct network *network, enum peer_message_type type, str
             worst_cost = cost;
         }
     }
-    if (worst == NULL || total <= BLOCKS_ARRIVING * peer_message_size_max((uint8_t)type))
+    if (worst == nullptr || total <= BLOCKS_ARRIVING * peer_message_size_max((uint8_t)type))
         return false;
     transport_skip(worst->transport, worst->arriving_blocks[coin].lane);
     worst->arriving[arriving_of(type)] = 0;
@@ -321,7 +321,7 @@ static void receive_empty_block(struct stream *stream, const struct bytes_view *
     const struct network_chain *chain = stream->network->config.chain;
     const struct chain_block block = {COIN_OWN, bytes->data, bytes->size};
     struct hash256 id;
-    if (chain->admit_empty_block != NULL &&
+    if (chain->admit_empty_block != nullptr &&
         token_bucket_take(&stream->empty_blocks, &blocks_allowed, 1, now.mono) &&
         chain->admit_empty_block(chain->context, &block, &id, now))
         on_block(stream->network, &id, &block);

@@ -42,7 +42,7 @@ static bool load(struct network *network, struct now now)
     if (config->saved_size < SAVED_CHECKSUM)
         return false;
     size_t size = config->saved_size - SAVED_CHECKSUM;
-    crypto_generichash(sum, sizeof sum, config->saved, size, NULL, 0);
+    crypto_generichash(sum, sizeof sum, config->saved, size, nullptr, 0);
     struct reader reader = reader_init(config->saved, size);
     uint8_t version = read_u8(&reader);
     size_t dht_size = read_u32(&reader);
@@ -59,7 +59,7 @@ static bool load(struct network *network, struct now now)
         return false;
     network_restore_addresses(network, own, now);
     bool is_whole = dht_load(network->dht, dht, dht_size);
-    if (network->mainline != NULL && !mainline_load(network->mainline, mainline, mainline_size))
+    if (network->mainline != nullptr && !mainline_load(network->mainline, mainline, mainline_size))
         is_whole = false;
     return peers_load(network->peers, peers, peers_size, now) && is_whole;
 }
@@ -79,9 +79,9 @@ static void save(struct network *network, struct now now)
     write_u32(&out, (uint32_t)part.size);
     write_bytes(&out, part.data, part.size);
     network_write_addresses(network, &out);
-    if (network->mainline != NULL)
+    if (network->mainline != nullptr)
         mainline_save(network->mainline, &out);
-    crypto_generichash(sum, sizeof sum, out.data, out.size, NULL, 0);
+    crypto_generichash(sum, sizeof sum, out.data, out.size, nullptr, 0);
     write_bytes(&out, sum, sizeof sum);
     if (out.failed || part.failed)
         log_plain(network->env.log, LOG_WARN, "network", "known peers not saved: too many");
@@ -111,8 +111,9 @@ static void begin(struct network *network, struct now now)
 static bool relay(struct network *network, struct now now)
 {
     bool has_relayed = false;
-    for (struct relay_item *item; (item = relay_queue_take(&network->relay_queue, now)) != NULL;) {
-        if (item->block.data == NULL)
+    for (struct relay_item *item;
+         (item = relay_queue_take(&network->relay_queue, now)) != nullptr;) {
+        if (item->block.data == nullptr)
             gossip_announce(network->gossip, &item->share, now);
         else
             gossip_announce_block(network->gossip, &item->share, &item->block, now);
@@ -225,13 +226,13 @@ struct network *network_new(const struct env *env, const struct network_config *
         dht_add_seed(network->dht, &config->seeds[i].endpoint, &config->seeds[i].key);
         network_add_door(network, &config->seeds[i], now);
     }
-    if (config->saved != NULL && !load(network, now))
+    if (config->saved != nullptr && !load(network, now))
         log_plain(env->log, LOG_WARN, "network",
                   "saved peers are damaged and ignored: joining through seeds");
     network->saved_count = peers_book_count(network->peers);
     // The caller's arrays may be freed after network_new.
-    network->config.seeds = NULL;
-    network->config.saved = NULL;
+    network->config.seeds = nullptr;
+    network->config.saved = nullptr;
     dht_start(network->dht, now);
     network->wants_dial = true;
     network->has_moved = true;
@@ -265,7 +266,7 @@ void network_stop(struct network *network, struct now now)
 
 void network_free(struct network *network)
 {
-    if (network == NULL)
+    if (network == nullptr)
         return;
     network_streams_free(network);
     relay_queue_clear(&network->relay_queue);
@@ -349,7 +350,7 @@ uint32_t network_accepted(struct network *network, const struct endpoint *from, 
         return 0;
     begin(network, now);
     struct stream *stream = network_accept(network, from, now);
-    uint32_t number = stream == NULL ? 0 : stream->number;
+    uint32_t number = stream == nullptr ? 0 : stream->number;
     network->accepted += number != 0;
     network->refused += number == 0;
     settle(network, now);
@@ -359,7 +360,7 @@ uint32_t network_accepted(struct network *network, const struct endpoint *from, 
 void network_connected(struct network *network, uint32_t stream, struct now now)
 {
     struct stream *at = network_stream(network, stream);
-    if (at == NULL || at->phase != STREAM_CONNECTING)
+    if (at == nullptr || at->phase != STREAM_CONNECTING)
         return;
     begin(network, now);
     network_stream_connected(at, now);
@@ -370,7 +371,7 @@ void network_received(struct network *network, uint32_t stream, const void *data
                       struct now now)
 {
     struct stream *at = network_stream(network, stream);
-    if (at == NULL || at->phase == STREAM_CONNECTING)
+    if (at == nullptr || at->phase == STREAM_CONNECTING)
         return;
     begin(network, now);
     network_stream_received(at, data, size, now);
@@ -380,7 +381,7 @@ void network_received(struct network *network, uint32_t stream, const void *data
 void network_drained(struct network *network, uint32_t stream, struct now now)
 {
     struct stream *at = network_stream(network, stream);
-    if (at == NULL)
+    if (at == nullptr)
         return;
     begin(network, now);
     network_touch(at);
@@ -391,7 +392,7 @@ void network_drained(struct network *network, uint32_t stream, struct now now)
 void network_closed(struct network *network, uint32_t stream, struct now now)
 {
     struct stream *at = network_stream(network, stream);
-    if (at == NULL)
+    if (at == nullptr)
         return;
     begin(network, now);
     network->dial_failures += at->phase == STREAM_CONNECTING;
@@ -404,7 +405,7 @@ void network_closed(struct network *network, uint32_t stream, struct now now)
 void network_postponed(struct network *network, uint32_t stream, struct now now)
 {
     struct stream *at = network_stream(network, stream);
-    if (at != NULL)
+    if (at != nullptr)
         at->end.is_postponed = true;
     network_closed(network, stream, now);
 }
@@ -418,7 +419,7 @@ size_t network_ban(struct network *network, const struct ip *address, int64_t ms
     peers_ban(network->peers, address, ms, now);
     for (size_t i = 0; i < network->streams_count; i++) {
         struct stream *stream = network->summaries[i].stream;
-        if (stream->end.reason != NULL ||
+        if (stream->end.reason != nullptr ||
             !peers_is_banned(network->peers, &stream->endpoint.address, now))
             continue;
         network_end_bye(stream, PEER_BYE_BANNED, "banned by the operator");
@@ -435,7 +436,7 @@ void network_datagram(struct network *network, const struct endpoint *from, cons
     if (network->is_stopped)
         return;
     begin(network, now);
-    if (network->mainline != NULL && mainline_is_datagram(data, size))
+    if (network->mainline != nullptr && mainline_is_datagram(data, size))
         mainline_receive(network->mainline, from, data, size, now);
     else
         dht_receive(network->dht, from, data, size, now);
@@ -461,7 +462,7 @@ void network_share_became_valid(struct network *network, const struct new_share 
                                          sync_is_catching_up(network->sync));
     if (network->is_stopped || is_fetched || !network_has_peer(network))
         return;
-    relay_queue_add(&network->relay_queue, share, NULL);
+    relay_queue_add(&network->relay_queue, share, nullptr);
     network->is_deadline_old = true;
 }
 
@@ -504,7 +505,7 @@ void network_add_seed(struct network *network, const struct network_seed *seed, 
 
 void network_add_bootstrap(struct network *network, const struct endpoint *endpoint, struct now now)
 {
-    if (network->is_stopped || network->mainline == NULL)
+    if (network->is_stopped || network->mainline == nullptr)
         return;
     begin(network, now);
     mainline_add_bootstrap(network->mainline, endpoint, now);

@@ -55,14 +55,14 @@ struct network_events {
     // State to keep over a restart; pass it to network_new next time.
     void (*save)(void *context, const uint8_t *data, size_t size);
     // Rendezvous has no saved node that answers. The caller resolves the bootstrap hosts and passes
-    // their addresses to network_add_bootstrap, after this call. May be NULL without rendezvous.
+    // their addresses to network_add_bootstrap, after this call. May be nullptr without rendezvous.
     void (*bootstrap_wanted)(void *context, struct now now);
     // Events.
     void (*peer_opened)(void *context, uint32_t peer, struct now now);
     void (*peer_closed)(void *context, uint32_t peer, const char *reason, struct now now);
     void (*peer_banned)(void *context, uint32_t peer, const char *reason, struct now now);
-    // An inbound connection was rejected or failed its handshake. May be NULL. May be called very
-    // often.
+    // An inbound connection was rejected or failed its handshake. May be nullptr. May be called
+    // very often.
     void (*inbound_refused)(void *context, const struct endpoint *from, const char *reason,
                             struct now now);
     void (*sync_changed)(void *context, enum sync_phase phase, struct now now);
@@ -71,7 +71,7 @@ struct network_events {
     // network_clock_ahead_ms is not 0. Repeated every NETWORK_CLOCK_LOG_MS.
     void (*clock_wrong)(void *context, int64_t ahead_ms, struct now now);
     // Most peers announce a change of rules at this coin level that this node does not implement.
-    // Level 0 withdraws the last such warning. May be NULL.
+    // Level 0 withdraws the last such warning. May be nullptr.
     void (*rules_change)(void *context, uint32_t level, struct now now);
     // A check of our public address has a result; is_reachable: another node connected to it.
     void (*address_learned)(void *context, const struct endpoint *endpoint, bool is_reachable,
@@ -95,7 +95,7 @@ struct network_config {
     struct loan_lender_events lender;
     const struct network_seed *seeds;
     size_t seeds_count;
-    const uint8_t *saved; // from `save`, or NULL
+    const uint8_t *saved; // from `save`, or nullptr
     size_t saved_size;
     uint16_t port; // of our TCP and UDP listener; 0: no inbound connections
     // Public address set by the operator, per family. Without a family: to be found out.
@@ -176,7 +176,7 @@ enum network_seed_state network_seed_state(const struct network *network,
 // Knocks at a seed to find out whether it has another key. A node with another key is not trusted.
 void network_check_seed(struct network *network, const struct endpoint *seed, struct now now);
 // The coin header that topic keys depend on (docs/protocol/wire.md). `before` is the one that
-// preceded it in this role, or NULL.
+// preceded it in this role, or nullptr.
 void network_set_topic_block(struct network *network, const struct hash256 *block,
                              const struct hash256 *before);
 // An address of a bootstrap host of the mainline DHT, see `bootstrap_wanted`. IPv6 is ignored.
@@ -206,7 +206,7 @@ void network_borrow(struct network *network, enum coin coin, bool is_wanted);
 void network_hand_over(struct network *network, const struct loan_block *block);
 // Leaves and avoids a present or former lender that has failed to deliver a block.
 void network_leave_lender(struct network *network, enum coin coin, const struct node_id *id);
-// The template to lend from now on, of 1 to LOAN_TEMPLATE_MAX bytes. NULL ends all loans.
+// The template to lend from now on, of 1 to LOAN_TEMPLATE_MAX bytes. nullptr ends all loans.
 void network_lend(struct network *network, enum coin coin, const struct bytes_view *bytes);
 // Asks the node again for the receipts that it has delayed by LOAN_RECEIPT_LATER.
 void network_send_receipts(struct network *network, struct now now);

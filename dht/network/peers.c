@@ -30,7 +30,7 @@ void network_fault(void *context, uint32_t peer, enum peer_fault fault, struct n
     struct network *network = context;
     struct stream *stream = network_stream(network, peer);
     assert((unsigned)fault < PEER_FAULTS_COUNT);
-    if (stream == NULL || !stream->is_admitted ||
+    if (stream == nullptr || !stream->is_admitted ||
         !peers_fault(network->peers, peer, faults[fault].points, now))
         return;
     network_end_bye(stream, PEER_BYE_BANNED, faults[fault].reason);
@@ -49,7 +49,7 @@ static bool check_work(struct stream *stream)
 static bool proves_work(struct stream *stream, const struct node_record *record)
 {
     if ((record->flags & RECORD_HAS_WORK) == 0 ||
-        stream->network->config.chain->proves_work == NULL)
+        stream->network->config.chain->proves_work == nullptr)
         return false;
     stream->work_claim.share = record->work_share;
     record_node_tag(&record->sign_key, record->work_salt, stream->work_claim.node_tag);
@@ -92,7 +92,7 @@ static struct peers_connection describe(struct stream *stream, const struct node
                                           .sign_key = stream->dial.sign_key,
                                           .key = stream->dial.key,
                                           .is_punched = stream->is_punch};
-    if (record == NULL)
+    if (record == nullptr)
         return connection;
     network_add_record(network, record, now);
     connection.way = PEER_INBOUND;
@@ -106,7 +106,7 @@ static struct peers_connection describe(struct stream *stream, const struct node
 static void evict(struct network *network, uint32_t number, enum peer_bye bye)
 {
     struct stream *stream = network_stream(network, number);
-    if (stream == NULL)
+    if (stream == nullptr)
         return;
     stream->is_admitted = false; // peers.c has already removed it
     network_end_bye(stream, bye, peer_bye_text(bye));
@@ -184,17 +184,17 @@ static void send_records(struct stream *stream, struct now now)
 // Inbound peers are not asked: an attacker can be most of them.
 void network_request_records(struct network *network, struct now now)
 {
-    struct stream *oldest = NULL;
+    struct stream *oldest = nullptr;
     if (!mono_is_due(network->request_at, now))
         return;
     for (size_t i = 0; i < network->streams_count; i++) {
         struct stream *stream = network->summaries[i].stream;
         if (stream->kind == STREAM_OUTBOUND && stream->phase == STREAM_OPEN &&
-            stream->end.reason == NULL &&
-            (oldest == NULL || stream->records_requested.ms < oldest->records_requested.ms))
+            stream->end.reason == nullptr &&
+            (oldest == nullptr || stream->records_requested.ms < oldest->records_requested.ms))
             oldest = stream;
     }
-    if (oldest == NULL || !mono_is_due(mono_after(oldest->records_requested, REQUEST_MS), now))
+    if (oldest == nullptr || !mono_is_due(mono_after(oldest->records_requested, REQUEST_MS), now))
         return;
     network->request_at = mono_after(now.mono, REQUEST_MS);
     oldest->records_requested = now.mono;
@@ -205,18 +205,18 @@ void network_announce_record(struct network *network, struct now now)
 {
     for (size_t i = 0; i < network->streams_count; i++) {
         struct stream *stream = network->summaries[i].stream;
-        if (stream->phase == STREAM_OPEN && stream->end.reason == NULL)
+        if (stream->phase == STREAM_OPEN && stream->end.reason == nullptr)
             send_records(stream, now);
     }
 }
 
 void network_greet(struct stream *stream, const struct node_record *record, struct now now)
 {
-    if (record != NULL)
+    if (record != nullptr)
         network_notify_twin(stream->network, record, now);
     stream->is_admitted = admit(stream, record, now);
     network_punch_done(stream->network,
-                       record == NULL ? &stream->dial.key : &record->transport_key);
+                       record == nullptr ? &stream->dial.key : &record->transport_key);
     if (!stream->is_admitted)
         return;
     stream->records_requested = now.mono;
@@ -301,7 +301,7 @@ void network_receive_records(struct stream *stream, const struct peer_message *m
 void network_begin_dial(struct network *network, const struct peers_dial *dial, struct now now)
 {
     struct stream *stream = network_stream_new(network, STREAM_OUTBOUND, &dial->endpoint, now);
-    if (stream == NULL) {
+    if (stream == nullptr) {
         peers_failed(network->peers, &dial->key, now);
         return;
     }

@@ -31,7 +31,7 @@ static struct punch *find(struct punches *punches, const struct peers_dial *dial
         if (has_key(punch, &dial->key) || endpoint_equal(&punch->dial.endpoint, &dial->endpoint))
             return punch;
     }
-    return NULL;
+    return nullptr;
 }
 
 // A seed without an address in its record is a fixed peer, as if it had been given with its key.
@@ -70,11 +70,11 @@ void network_knock_answered(void *context, const struct endpoint *knocked,
     else if (is_seed)
         network_seed_answered(network, knocked, record, now);
     struct punch *punch = find(punches, &wanted.dial);
-    if (punch == NULL && punches->count < PUNCHES_MAX) {
+    if (punch == nullptr && punches->count < PUNCHES_MAX) {
         punch = &punches->items[punches->count++];
         punch->is_running = false;
     }
-    if (punch == NULL) {
+    if (punch == nullptr) {
         fix_seed(network, &wanted);
     } else if (!punch->is_running) {
         *punch = wanted;
@@ -135,7 +135,7 @@ static void attempt(struct network *network, struct punch *punch, struct now now
     struct stream *stream =
         network_stream_new(network, STREAM_OUTBOUND, &punch->dial.endpoint, now);
     punch->next_at = mono_after(now.mono, punch->begins ? BEGINNER_GAP_MS : ANSWERER_GAP_MS);
-    if (stream == NULL)
+    if (stream == nullptr)
         return; // the end of any stream brings the next attempt
     stream->dial = punch->dial;
     stream->is_punch = true;
@@ -149,7 +149,7 @@ static void attempt(struct network *network, struct punch *punch, struct now now
 static bool advance(struct network *network, struct punch *punch, struct now now)
 {
     struct punches *punches = &network->punches;
-    if (network_stream(network, punch->stream) != NULL)
+    if (network_stream(network, punch->stream) != nullptr)
         return true;
     if (!is_wanted(network, punch, now))
         return false;

@@ -43,7 +43,7 @@ void network_make_rendezvous(struct network *network)
 void network_knock_returned(void *context, const struct endpoint *knocked)
 {
     const struct network *network = context;
-    if (network->mainline != NULL)
+    if (network->mainline != nullptr)
         mainline_knock_returned(network->mainline, knocked);
 }
 
@@ -92,7 +92,7 @@ static void update_standing(struct network *network, struct now now)
 // The standing has no deadline of its own: the DHT's upkeep causes a tick every few seconds.
 void network_rendezvous_tick(struct network *network, struct now now)
 {
-    if (network->mainline == NULL)
+    if (network->mainline == nullptr)
         return;
     if (mono_is_due(mono_min(network->standing_at, network_rendezvous_deadline(network)), now))
         update_standing(network, now);
@@ -102,7 +102,7 @@ void network_rendezvous_tick(struct network *network, struct now now)
 
 struct mono_time network_rendezvous_deadline(const struct network *network)
 {
-    return network->mainline == NULL ? MONO_NEVER : mainline_next_deadline(network->mainline);
+    return network->mainline == nullptr ? MONO_NEVER : mainline_next_deadline(network->mainline);
 }
 
 static bool is_answered(const struct network *network, struct now now)
@@ -141,7 +141,7 @@ static enum rendezvous_state state_of(const struct network *network,
 void network_rendezvous(const struct network *network, struct rendezvous_view *view)
 {
     *view = (struct rendezvous_view){.state = RENDEZVOUS_OFF};
-    if (network->mainline == NULL)
+    if (network->mainline == nullptr)
         return;
     mainline_stats(network->mainline, &view->stats);
     view->state = state_of(network, &view->stats);

@@ -41,13 +41,13 @@ static const struct seed_answer *find_answer(const struct network *network,
         if (endpoint_equal(&answer->endpoint, seed) && !mono_is_due(answer->until, now))
             return answer;
     }
-    return NULL;
+    return nullptr;
 }
 
 bool network_seed_has_udp(const struct network *network, const struct endpoint *seed,
                           struct now now)
 {
-    return find_answer(network, seed, now) != NULL;
+    return find_answer(network, seed, now) != nullptr;
 }
 
 enum network_seed_state network_seed_state(const struct network *network,
@@ -56,7 +56,7 @@ enum network_seed_state network_seed_state(const struct network *network,
     static const struct dht_key unknown;
     const struct seed_answer *answer = find_answer(network, &seed->endpoint, now);
     size_t door = network_find_door(network, seed);
-    if (answer == NULL)
+    if (answer == nullptr)
         return door < network->doors_count ? network->doors[door].state : NETWORK_SEED_SILENT;
     bool fits = dht_key_equal(&seed->key, &unknown) || dht_key_equal(&seed->key, &answer->key);
     if (fits && answer->is_tcp_closed && answer->has_failed_dial)

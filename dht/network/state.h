@@ -57,7 +57,7 @@ enum stream_phase {
 
 // Why a stream ends, and whether the peer gets a BYE.
 struct stream_end {
-    const char *reason; // static text; NULL: the stream continues
+    const char *reason; // static text; nullptr: the stream continues
     enum peer_bye bye;
     bool sends_bye;
     bool is_gone; // the caller reported it closed
@@ -94,7 +94,7 @@ struct stored_request {
 // thousands of streams does not fit into the cache.
 struct stream {
     struct network *network;
-    struct transport *transport; // NULL while connecting or knocking
+    struct transport *transport; // nullptr while connecting or knocking
     uint32_t number;
     enum stream_kind kind;
     enum stream_phase phase;
@@ -183,7 +183,7 @@ struct own_address {
 
 // A check in progress. Nodes are asked one after the other to dial back.
 struct address_check {
-    struct own_address *own; // NULL: no check runs
+    struct own_address *own; // nullptr: no check runs
     struct mono_time since;
     unsigned asked;
     unsigned refused;
@@ -273,7 +273,7 @@ struct network {
     struct mono_time seeds_retry_at; // earliest retry of the seeds when no lender is found
     struct peer_borrower *borrower;
     struct peer_lender *lender;
-    struct mainline *mainline; // NULL: no rendezvous
+    struct mainline *mainline; // nullptr: no rendezvous
     bool wants_dial;
     bool is_busy; // a call into the network is in progress
     bool is_stopped;
@@ -334,13 +334,13 @@ bool network_has_peer(const struct network *network);
 
 // streams.c.
 //
-// NULL if the stream does not exist or is being ended.
+// nullptr if the stream does not exist or is being ended.
 struct stream *network_stream(const struct network *network, uint32_t number);
-// NULL if there are STREAMS_MAX streams.
+// nullptr if there are STREAMS_MAX streams.
 struct stream *network_stream_new(struct network *network, enum stream_kind kind,
                                   const struct endpoint *endpoint, struct now now);
 // These implement the functions of the same names in network.h for one stream. network_accept
-// returns NULL if the stream is refused.
+// returns nullptr if the stream is refused.
 struct stream *network_accept(struct network *network, const struct endpoint *from, struct now now);
 void network_stream_connected(struct stream *stream, struct now now);
 void network_stream_received(struct stream *stream, const void *data, size_t size, struct now now);
@@ -371,7 +371,8 @@ bool network_send_shared(void *context, uint32_t peer, enum transport_lane lane,
 // peers.c.
 // Also called by gossip and sync; `context` is the network.
 void network_fault(void *context, uint32_t peer, enum peer_fault fault, struct now now);
-// Starts the exchange after the handshake. `record` is that of the initiator; NULL if we dialled.
+// Starts the exchange after the handshake. `record` is that of the initiator; nullptr if we
+// dialled.
 void network_greet(struct stream *stream, const struct node_record *record, struct now now);
 void network_send_hello(struct stream *stream, struct now now);
 // Repeats the checks of work claims that had to wait for the disk.

@@ -43,14 +43,15 @@ static void on_received(void *context, uint8_t type, const uint8_t *data, size_t
                         struct now now)
 {
     struct stream *stream = context;
-    if (stream->end.reason == NULL)
+    if (stream->end.reason == nullptr)
         network_receive_message(stream, type, data, size, now);
 }
 
 static bool on_admits(void *context, const struct transport_announcement *announcement)
 {
     struct stream *stream = context;
-    return stream->end.reason == NULL && network_admits(stream, announcement, stream->network->now);
+    return stream->end.reason == nullptr &&
+           network_admits(stream, announcement, stream->network->now);
 }
 
 static void on_closed(void *context, enum transport_close reason, struct now now)
@@ -83,7 +84,7 @@ struct stream *network_stream(const struct network *network, uint32_t number)
     const struct stream_summary *summary = &network->summaries[index_of(network, number)];
     bool is_there =
         summary < network->summaries + network->streams_count && summary->number == number;
-    return is_there && summary->stream->end.reason == NULL ? summary->stream : NULL;
+    return is_there && summary->stream->end.reason == nullptr ? summary->stream : nullptr;
 }
 
 void network_touch(struct stream *stream)
@@ -104,7 +105,7 @@ struct stream *network_stream_new(struct network *network, enum stream_kind kind
                                   const struct endpoint *endpoint, struct now now)
 {
     if (network->streams_count == STREAMS_MAX)
-        return NULL;
+        return nullptr;
     struct stream *stream = memory_new(1, sizeof *stream);
     stream->network = network;
     stream->number = ++network->numbers_used;
@@ -144,9 +145,9 @@ void network_stream_handshake(struct stream *stream, struct now now)
 static struct stream *refuse(const struct network *network, const struct endpoint *from,
                              const char *reason, struct now now)
 {
-    if (network->events.inbound_refused != NULL)
+    if (network->events.inbound_refused != nullptr)
         network->events.inbound_refused(network->events.context, from, reason, now);
-    return NULL;
+    return nullptr;
 }
 
 // When all handshake slots are in use, replaces the oldest handshake, if it has had its minimum
@@ -155,7 +156,7 @@ static bool free_handshake_slot(struct network *network, struct now now)
 {
     for (size_t i = 0; i < network->streams_count; i++) { // ordered by age
         struct stream *stream = network->summaries[i].stream;
-        if (!stream->is_half_open || stream->end.reason != NULL)
+        if (!stream->is_half_open || stream->end.reason != nullptr)
             continue;
         if (now.mono.ms - stream->since.ms < HALF_OPEN_MS)
             return false;
@@ -175,7 +176,7 @@ struct stream *network_accept(struct network *network, const struct endpoint *fr
     if (is_unsolicited)
         network_reached(network, from, now);
     if (network->config.port == 0)
-        return NULL;
+        return nullptr;
     if (!peers_may_accept(network->peers, &from->address, now))
         return refuse(network, from, "connection refused: banned", now);
     enum half_open_verdict verdict = half_open_enter(network->half_open, &counted_as, now.mono);
@@ -184,9 +185,9 @@ struct stream *network_accept(struct network *network, const struct endpoint *fr
     if (verdict != HALF_OPEN_ADMITTED)
         return refuse(network, from, half_open_verdict_text(verdict), now);
     struct stream *stream = network_stream_new(network, STREAM_INBOUND, from, now);
-    if (stream == NULL) {
+    if (stream == nullptr) {
         half_open_leave(network->half_open, &counted_as);
-        return NULL;
+        return nullptr;
     }
     stream->is_unsolicited = is_unsolicited;
     stream->is_half_open = true;
@@ -228,7 +229,7 @@ void network_stream_received(struct stream *stream, const void *data, size_t siz
     }
     transport_receive(stream->transport, remainder.data, remainder.size, now);
     network_limit_blocks(stream, now);
-    if (stream->end.reason != NULL)
+    if (stream->end.reason != nullptr)
         return;
     network_count_frames(stream, now);
     throttle_received(&stream->throttle, stream->transport, now);
@@ -243,7 +244,7 @@ void network_stream_received(struct stream *stream, const void *data, size_t siz
 
 void network_end(struct stream *stream, const char *reason)
 {
-    if (stream->end.reason != NULL)
+    if (stream->end.reason != nullptr)
         return;
     stream->end.reason = reason;
     stream->network->ending_count++;
@@ -251,7 +252,7 @@ void network_end(struct stream *stream, const char *reason)
 
 void network_end_bye(struct stream *stream, enum peer_bye bye, const char *reason)
 {
-    if (stream->end.reason != NULL)
+    if (stream->end.reason != nullptr)
         return;
     network_end(stream, reason);
     stream->end.sends_bye = stream->phase == STREAM_GREETING || stream->phase == STREAM_OPEN;
@@ -280,7 +281,7 @@ bool network_send(struct stream *stream, enum transport_lane lane,
                   const struct peer_message *message)
 {
     struct shared_bytes *bytes = peer_message_pack(message);
-    bool is_sent = bytes != NULL && send_bytes(stream, lane, message->type, bytes);
+    bool is_sent = bytes != nullptr && send_bytes(stream, lane, message->type, bytes);
     shared_bytes_release(bytes);
     return is_sent;
 }
@@ -289,7 +290,8 @@ bool network_send_shared(void *context, uint32_t peer, enum transport_lane lane,
                          enum peer_message_type type, struct shared_bytes *bytes)
 {
     struct stream *stream = network_stream(context, peer);
-    if (stream == NULL || stream->phase < STREAM_GREETING || !send_bytes(stream, lane, type, bytes))
+    if (stream == nullptr || stream->phase < STREAM_GREETING ||
+        !send_bytes(stream, lane, type, bytes))
         return false;
     enum peer_message_type answer = peer_message_answer(type);
     if (answer != PEER_TYPES_END)
@@ -345,7 +347,7 @@ void network_write_all(struct network *network, struct now now)
         if (!network->summaries[i].is_touched)
             continue;
         struct stream *stream = network->summaries[i].stream;
-        if (stream->transport != NULL && stream->end.reason == NULL)
+        if (stream->transport != nullptr && stream->end.reason == nullptr)
             write_stream(stream, now);
     }
 }
@@ -362,7 +364,7 @@ static void send_bye(struct stream *stream, struct now now)
 static bool has_spoken(const struct stream *stream)
 {
     bool has_begun = stream->opening.is_awaited && stream->opening.size > 0;
-    return stream->transport != NULL &&
+    return stream->transport != nullptr &&
            (has_begun || transport_bytes_received(stream->transport) > 0 || !stream->end.is_gone);
 }
 
@@ -408,13 +410,13 @@ static void forget_peer(struct stream *stream, struct now now)
 
 static void free_stream(struct stream *stream)
 {
-    if (stream->transport != NULL) {
+    if (stream->transport != nullptr) {
         struct transport_stats stats = transport_stats(stream->transport);
         stream->network->bytes_received += stats.bytes_received;
         stream->network->bytes_sent += stats.bytes_sent;
         transport_close(stream->transport);
     }
-    if (stream->knock != NULL)
+    if (stream->knock != nullptr)
         stream_knock_clear(stream->knock);
     free(stream->knock);
     network_requests_free(stream);
@@ -445,7 +447,7 @@ static void end_stream(struct network *network, size_t index, struct now now)
 void network_end_marked(struct network *network, struct now now)
 {
     for (size_t i = 0; i < network->streams_count;) {
-        if (network->summaries[i].stream->end.reason != NULL)
+        if (network->summaries[i].stream->end.reason != nullptr)
             end_stream(network, i, now);
         else
             i++;
@@ -508,9 +510,10 @@ static void stream_tick(struct stream *stream, struct now now)
         stream->lets_peer_begin = false;
         network_stream_handshake(stream, now);
     }
-    if (stream->transport != NULL && transport_next_deadline(stream->transport).ms <= now.mono.ms)
+    if (stream->transport != nullptr &&
+        transport_next_deadline(stream->transport).ms <= now.mono.ms)
         transport_tick(stream->transport, now);
-    if (stream->end.reason != NULL)
+    if (stream->end.reason != nullptr)
         return;
     if (patience(stream).ms <= now.mono.ms) {
         stream->network->dial_failures += stream->phase == STREAM_CONNECTING;
@@ -525,7 +528,7 @@ void network_streams_tick(struct network *network, struct now now)
     for (size_t i = 0; i < network->streams_count; i++) {
         struct stream_summary *summary = &network->summaries[i];
         bool may_be_due = summary->is_touched || summary->deadline.ms <= now.mono.ms;
-        if (!may_be_due || summary->stream->end.reason != NULL)
+        if (!may_be_due || summary->stream->end.reason != nullptr)
             continue;
         summary->is_touched = true;
         stream_tick(summary->stream, now);
@@ -535,7 +538,7 @@ void network_streams_tick(struct network *network, struct now now)
 static struct mono_time deadline_of(const struct stream *stream)
 {
     struct mono_time deadline = mono_min(patience(stream), begin_deadline(stream));
-    if (stream->transport != NULL)
+    if (stream->transport != nullptr)
         deadline = mono_min(deadline, transport_next_deadline(stream->transport));
     if (stream->phase == STREAM_OPEN)
         deadline = mono_min(deadline, hello_deadline(stream));
@@ -550,7 +553,7 @@ struct mono_time network_streams_deadline(struct network *network)
         if (summary->is_touched) {
             const struct stream *stream = summary->stream;
             summary->deadline = deadline_of(stream);
-            summary->is_touched = stream->transport != NULL &&
+            summary->is_touched = stream->transport != nullptr &&
                                   stream->queued < NETWORK_WRITE_QUEUED &&
                                   transport_has_output(stream->transport);
         }

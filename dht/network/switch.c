@@ -69,7 +69,7 @@ static void warn(struct network *network, uint32_t level, struct now now)
     if (level == network->switch_votes.warned)
         return;
     network->switch_votes.warned = level;
-    if (network->events.rules_change != NULL)
+    if (network->events.rules_change != nullptr)
         network->events.rules_change(network->events.context, level, now);
 }
 

@@ -27,7 +27,7 @@ static void send_notice(struct stream *stream, const struct node_record *record)
     struct shared_bytes *packed =
         peer_message_pack(&(struct peer_message){.type = PEER_PEERS, .items = {item, items.size}});
     network_touch(stream);
-    if (packed != NULL &&
+    if (packed != nullptr &&
         transport_send_shared(stream->transport, TRANSPORT_LANE_URGENT, PEER_PEERS, packed))
         network_count_sent(stream->network, PEER_PEERS, packed->size);
     shared_bytes_release(packed);
@@ -46,7 +46,7 @@ void network_notify_twin(struct network *network, const struct node_record *reco
 {
     for (size_t i = 0; i < network->streams_count; i++) {
         struct stream *older = network->summaries[i].stream;
-        if (older->is_admitted && older->end.reason == NULL &&
+        if (older->is_admitted && older->end.reason == nullptr &&
             memcmp(transport_peer(older->transport), &record->transport_key,
                    sizeof record->transport_key) == 0 &&
             may_be_twin(older, record) &&

@@ -24,7 +24,7 @@ static void view_stream(const struct network *network, const struct stream *stre
         view->peer.since = stream->since;
     }
     gossip_peer(network->gossip, stream->number, &view->gossip);
-    if (stream->transport != NULL)
+    if (stream->transport != nullptr)
         view->transport = transport_stats(stream->transport);
 }
 
@@ -59,7 +59,7 @@ static void add_streams(const struct network *network, struct network_stats *sta
         const struct stream *stream = network->summaries[i].stream;
         stats->memory += sizeof *stream + stream->answer_size + stream->requests_bytes +
                          stream->requests_count * sizeof(struct stored_request);
-        if (stream->transport == NULL)
+        if (stream->transport == nullptr)
             continue;
         struct transport_stats one = transport_stats(stream->transport);
         stats->memory += one.memory;

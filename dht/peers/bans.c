@@ -20,8 +20,8 @@ static bool names_address(const struct ban *ban, const struct ip *address)
 static bool names_node(const struct ban *ban, const struct node_id *id,
                        const struct transport_key *key)
 {
-    return ban->has_node &&
-           ((id != NULL && id_equal(&ban->id, id)) || (key != NULL && key_equal(&ban->key, key)));
+    return ban->has_node && ((id != nullptr && id_equal(&ban->id, id)) ||
+                             (key != nullptr && key_equal(&ban->key, key)));
 }
 
 bool peers_is_banned(const struct peers *peers, const struct ip *address, struct now now)
@@ -45,8 +45,8 @@ bool peers_is_banned_node(const struct peers *peers, const struct node_id *id,
     return false;
 }
 
-// Whether the node is exempt from the ban of its address. `key` NULL: any node of this address. A
-// ban of the operator spares no node.
+// Whether the node is exempt from the ban of its address. `key` nullptr: any node of this address.
+// A ban of the operator spares no node.
 static bool is_spared(const struct peers *peers, const struct ip *address,
                       const struct transport_key *key, struct now now)
 {
@@ -58,7 +58,7 @@ static bool is_spared(const struct peers *peers, const struct ip *address,
     for (size_t i = 0; i < peers->spared_count; i++) {
         const struct spared_node *spared = &peers->spared[i];
         if (!mono_is_due(spared->until, now) && ip_is_same_host(&spared->address, address) &&
-            (key == NULL || key_equal(&spared->key, key)))
+            (key == nullptr || key_equal(&spared->key, key)))
             return true;
     }
     return false;
@@ -66,7 +66,7 @@ static bool is_spared(const struct peers *peers, const struct ip *address,
 
 bool peers_may_accept(const struct peers *peers, const struct ip *address, struct now now)
 {
-    return !peers_is_banned(peers, address, now) || is_spared(peers, address, NULL, now);
+    return !peers_is_banned(peers, address, now) || is_spared(peers, address, nullptr, now);
 }
 
 bool bans_hit_connection(const struct peers *peers, const struct peers_connection *connection,
@@ -90,13 +90,13 @@ static void forget_old(struct peers *peers, struct now now)
 // that of the ban which ends first.
 static struct ban *find_slot(struct peers *peers, const struct ban *new)
 {
-    struct ban *first = NULL;
+    struct ban *first = nullptr;
     for (size_t i = 0; i < peers->bans_count; i++) {
         struct ban *ban = &peers->bans[i];
         if (ban->has_node == new->has_node && ip_is_same_host(&ban->address, &new->address) &&
             (!ban->has_node || names_node(ban, &new->id, &new->key)))
             return ban;
-        if (first == NULL || ban->until.ms < first->until.ms)
+        if (first == nullptr || ban->until.ms < first->until.ms)
             first = ban;
     }
     if (peers->bans_count == PEERS_BANS_MAX)
@@ -179,13 +179,13 @@ void scores_keep(struct peers *peers, const struct connected_peer *connection, s
     fade(&past.score, &past.scored_at, now);
     if (past.score == 0 || connection->is_banned)
         return;
-    struct past_score *least = NULL;
+    struct past_score *least = nullptr;
     for (size_t i = 0; i < peers->scores_count; i++) {
         fade(&peers->scores[i].score, &peers->scores[i].scored_at, now);
-        if (least == NULL || peers->scores[i].score < least->score)
+        if (least == nullptr || peers->scores[i].score < least->score)
             least = &peers->scores[i];
     }
-    if (least != NULL && (least->score == 0 || peers->scores_count == SCORES_MAX)) {
+    if (least != nullptr && (least->score == 0 || peers->scores_count == SCORES_MAX)) {
         *least = past;
         return;
     }
@@ -261,7 +261,7 @@ static void ban_connection(struct peers *peers, const struct connected_peer *con
 bool peers_fault(struct peers *peers, uint32_t peer, unsigned points, struct now now)
 {
     struct connected_peer *connection = peers_find_connection(peers, peer);
-    if (connection == NULL)
+    if (connection == nullptr)
         return false;
     if (connection->is_banned)
         return true;

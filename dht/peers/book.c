@@ -49,7 +49,7 @@ bool book_make_node(const struct peers *peers, const struct node_record *record,
     struct node_id id = record_node_id(record);
     if (id_equal(&id, &peers->config.own))
         return false;
-    struct book_record *entry = memory_resize(NULL, 1, sizeof *entry + size);
+    struct book_record *entry = memory_resize(nullptr, 1, sizeof *entry + size);
     *entry = (struct book_record){
         .id = id, .key = record->transport_key, .seq = record->seq, .size = size};
     memcpy(entry->bytes, bytes, size);
@@ -85,7 +85,7 @@ static bool is_connected(const struct peers *peers, const struct book_node *node
 {
     const struct connected_peer *connection =
         peers_find_node(peers, &node->record->id, &node->record->key);
-    return connection != NULL && connection->role != PEER_ROLE_NONE;
+    return connection != nullptr && connection->role != PEER_ROLE_NONE;
 }
 
 struct book_node *book_find(const struct peers *peers, const struct node_id *id)
@@ -95,7 +95,7 @@ struct book_node *book_find(const struct peers *peers, const struct node_id *id)
         if (peers->book_keys[i].id.value == start && id_equal(&peers->book[i].record->id, id))
             return &peers->book[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 // Stores a node at index `i`.
@@ -183,7 +183,7 @@ static struct book_node *more_terrible(struct book_node *a, struct book_node *b)
 {
     if (!is_terrible(b))
         return a;
-    return a == NULL || b->failures > a->failures ? b : a;
+    return a == nullptr || b->failures > a->failures ? b : a;
 }
 
 // Nodes in the same network as a new one, and which of them it may replace.
@@ -241,17 +241,17 @@ static struct book_crowd count_crowd(const struct peers *peers)
 // network is equally frequent.
 static struct book_node *find_unreached(struct peers *peers, size_t newcomers)
 {
-    struct book_node *found = NULL;
+    struct book_node *found = nullptr;
     if (peers->crowd.count == 0)
         peers->crowd = count_crowd(peers);
     if (peers->crowd.count <= newcomers + 1)
-        return NULL;
+        return nullptr;
     for (size_t i = 0; i < peers->book_count; i++) {
         struct book_node *node = &peers->book[i];
         if (peers->book_keys[i].wide.value != peers->crowd.group || node->is_reached ||
             node->kept_rank != 0)
             continue;
-        if (found == NULL || node->expiry < found->expiry)
+        if (found == nullptr || node->expiry < found->expiry)
             found = node;
     }
     return found;
@@ -260,17 +260,17 @@ static struct book_node *find_unreached(struct peers *peers, size_t newcomers)
 // The node to replace when the book is full.
 static struct book_node *find_loser(struct peers *peers, size_t newcomers)
 {
-    struct book_node *found = NULL;
+    struct book_node *found = nullptr;
     for (size_t i = 0; i < peers->book_count && peers->failures_max >= FAILURES_UNKNOWN; i++)
         found = more_terrible(found, &peers->book[i]);
-    return found != NULL ? found : find_unreached(peers, newcomers);
+    return found != nullptr ? found : find_unreached(peers, newcomers);
 }
 
 // This and the next function take ownership of the node's record and free the one it replaces.
 static bool add(struct peers *peers, struct book_node *node)
 {
     struct neighbours found = find_neighbours(peers, node);
-    struct book_node *loser = NULL;
+    struct book_node *loser = nullptr;
     bool is_narrow = !peers->config.is_crowded;
     if (is_narrow && found.near >= PEERS_BOOK_NEAR_MAX)
         loser = found.near_loser;
@@ -284,10 +284,10 @@ static bool add(struct peers *peers, struct book_node *node)
                                       sizeof *peers->book_keys);
         peers->book = peers_grow(peers->book, count, &peers->book_capacity, sizeof *peers->book);
         put_at(peers, count, node);
-        node->record = NULL;
+        node->record = nullptr;
         return true;
     }
-    if (loser == NULL)
+    if (loser == nullptr)
         return false;
     struct book_record *replaced = loser->record;
     put_at(peers, (size_t)(loser - peers->book), node);
@@ -332,16 +332,16 @@ static bool put(struct peers *peers, struct book_node *node, struct now now)
 {
     const struct book_record *record = node->record;
     struct book_node *known = book_find(peers, &record->id);
-    if (known != NULL && record->seq <= known->record->seq)
+    if (known != nullptr && record->seq <= known->record->seq)
         return record->seq == known->record->seq && record->size == known->record->size &&
                memcmp(record->bytes, known->record->bytes, record->size) == 0;
-    if (known != NULL && !has_endpoint(node))
+    if (known != nullptr && !has_endpoint(node))
         book_remove(peers, known); // its new record has no endpoint
     if (!has_endpoint(node) || is_banned(peers, record, now))
         return false;
     if (node->expiry < peers->expiry_min)
         peers->expiry_min = node->expiry;
-    if (known != NULL)
+    if (known != nullptr)
         return renew(peers, known, node);
     book_expire(peers, now);
     if (!add(peers, node))
@@ -369,7 +369,7 @@ bool peers_add_record(struct peers *peers, const struct node_record *record, con
         return false;
     // A node learns its address from its peers, so we may reach it there before its record says so.
     const struct connected_peer *open = peers_find_node(peers, &id, &record->transport_key);
-    if (open != NULL && (open->role != PEER_ROLE_NONE || open->connection.is_punched) &&
+    if (open != nullptr && (open->role != PEER_ROLE_NONE || open->connection.is_punched) &&
         book_address_of(book_find(peers, &id)->record, &open->connection.endpoint.address) != 0)
         outbound_opened(peers, &open->connection);
     return true;
@@ -388,7 +388,7 @@ static bool is_failing(const struct peers *peers, const struct book_node *node)
     if (node->failures == 0)
         return false;
     return !node->is_reached || node->is_lost ||
-           peers_find_node(peers, &node->record->id, &node->record->key) == NULL;
+           peers_find_node(peers, &node->record->id, &node->record->key) == nullptr;
 }
 
 size_t peers_sample(struct peers *peers, size_t count_max, struct now now, struct buffer *out)

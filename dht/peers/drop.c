@@ -28,14 +28,14 @@ static bool is_worse(const struct connected_peer *a, const struct connected_peer
 static struct connected_peer *find_worst(const struct peers *peers, enum peer_role role,
                                          struct now now)
 {
-    struct connected_peer *worst = NULL;
+    struct connected_peer *worst = nullptr;
     for (size_t i = 0; i < peers->connections_count; i++) {
         struct connected_peer *connection = &peers->connections[i];
         // A tried peer that is not measured yet may still be among the nearest.
         if (connection->role != role || (role == PEER_ROLE_TRIED && connection->round_trip_ms == 0))
             continue;
         if (mono_is_due(connection->held_until, now) &&
-            (worst == NULL || is_worse(connection, worst)))
+            (worst == nullptr || is_worse(connection, worst)))
             worst = connection;
     }
     return worst;
@@ -48,14 +48,14 @@ static void rank_near(struct peers *peers, size_t slots)
             peers->connections[i].role = PEER_ROLE_TRIED;
     }
     while (slots-- > 0) {
-        struct connected_peer *best = NULL;
+        struct connected_peer *best = nullptr;
         for (size_t i = 0; i < peers->connections_count; i++) {
             struct connected_peer *connection = &peers->connections[i];
             if (connection->role == PEER_ROLE_TRIED && slowness(connection) != UNMEASURED_MS &&
-                (best == NULL || is_worse(best, connection)))
+                (best == nullptr || is_worse(best, connection)))
                 best = connection;
         }
-        if (best == NULL)
+        if (best == nullptr)
             return;
         best->role = PEER_ROLE_NEAR;
     }
@@ -75,11 +75,11 @@ static struct connected_peer *find_surplus(const struct peers *peers,
                                            const struct outbound_counts *counts, struct now now)
 {
     if (counts->connections <= peers->config.outbound_max + counts->more)
-        return NULL;
+        return nullptr;
     struct connected_peer *worst = find_worst(peers, PEER_ROLE_TRIED, now);
-    if (worst == NULL && counts->random > outbound_random_slots(counts))
+    if (worst == nullptr && counts->random > outbound_random_slots(counts))
         worst = find_worst(peers, PEER_ROLE_RANDOM, now);
-    if (worst == NULL && counts->kept > outbound_kept_slots(counts))
+    if (worst == nullptr && counts->kept > outbound_kept_slots(counts))
         worst = find_worst(peers, PEER_ROLE_KEPT, now);
     return worst;
 }
@@ -90,13 +90,13 @@ static struct connected_peer *rotate(struct peers *peers, const struct outbound_
 {
     struct connected_peer *worst = find_worst(peers, PEER_ROLE_RANDOM, now);
     if (now.mono.ms < peers->rotate_at.ms)
-        return NULL;
+        return nullptr;
     peers->rotate_at.ms = now.mono.ms + PEERS_ROTATE_MS;
     for (size_t i = 0; i < peers->connections_count; i++)
         peers->connections[i].delivered_before = peers->connections[i].delivered;
-    if (worst == NULL || counts->connections < peers->config.outbound_max ||
+    if (worst == nullptr || counts->connections < peers->config.outbound_max ||
         !has_candidate(peers, WISH_RANDOM, worst, now))
-        return NULL;
+        return nullptr;
     return worst;
 }
 
@@ -121,7 +121,7 @@ static struct mono_time drop_deadline(const struct peers *peers, bool is_running
 void peers_hold(struct peers *peers, uint32_t peer, struct mono_time until)
 {
     struct connected_peer *connection = peers_find_connection(peers, peer);
-    if (connection != NULL && connection->held_until.ms < until.ms)
+    if (connection != nullptr && connection->held_until.ms < until.ms)
         connection->held_until = until;
 }
 
@@ -141,25 +141,25 @@ bool peers_next_drop(struct peers *peers, struct now now, uint32_t *peer)
     struct outbound_counts counts = outbound_count(peers, now);
     rank_near(peers, outbound_near_slots(&counts));
     bool is_running = peers->measured < PEERS_TRIED && counts.slots > 0 &&
-                      (counts.unmeasured > 0 || has_candidate(peers, WISH_TRIED, NULL, now));
+                      (counts.unmeasured > 0 || has_candidate(peers, WISH_TRIED, nullptr, now));
     bool is_full = counts.chosen >= counts.slots + PEERS_EXTRA;
-    struct connected_peer *connection = NULL;
+    struct connected_peer *connection = nullptr;
     int64_t pause_ms = PEERS_RETRY_MIN_MS;
     if (!is_running)
         connection = find_surplus(peers, &counts, now);
     else if (is_full)
         connection = find_worst(peers, PEER_ROLE_TRIED, now);
-    if (connection == NULL && !is_running) {
+    if (connection == nullptr && !is_running) {
         connection = rotate(peers, &counts, now);
         pause_ms = PEERS_RETRY_MAX_MS; // the next draw could return the same node again
     }
-    if (connection == NULL) {
+    if (connection == nullptr) {
         peers->drop_look = drop_deadline(peers, is_running, now);
         return false;
     }
     *peer = connection->connection.peer;
     struct book_node *node = book_find(peers, &connection->connection.id);
-    if (node != NULL)
+    if (node != nullptr)
         node->next_dial.ms = now.mono.ms + pause_ms;
     peers_remove_connection(peers, connection, now);
     return true;

@@ -88,12 +88,12 @@ static size_t count_of_network(const struct eviction_candidates *candidates,
 // youngest of them all.
 static struct connected_peer *find_loser(const struct eviction_candidates *candidates)
 {
-    struct connected_peer *loser = NULL;
+    struct connected_peer *loser = nullptr;
     size_t loser_count = 0;
     for (size_t i = 0; i < candidates->count; i++) {
         struct connected_peer *connection = candidates->connections[i];
         size_t count = count_of_network(candidates, connection);
-        if (loser == NULL || count > loser_count ||
+        if (loser == nullptr || count > loser_count ||
             (count == loser_count && is_younger(connection, loser))) {
             loser = connection;
             loser_count = count;
@@ -168,7 +168,7 @@ enum peers_admission inbound_admit(const struct peers *peers,
 {
     size_t inbound = 0;
     size_t with_work = 0;
-    if (inbound_is_source_full(peers, &connection->endpoint.address, NULL))
+    if (inbound_is_source_full(peers, &connection->endpoint.address, nullptr))
         return PEERS_FULL;
     for (size_t i = 0; i < peers->connections_count; i++) {
         if (peers->connections[i].role != PEER_ROLE_NONE)
@@ -180,7 +180,7 @@ enum peers_admission inbound_admit(const struct peers *peers,
     if (inbound < peers->config.inbound_max)
         return PEERS_ADMITTED;
     *evicted = choose_evicted(peers, now);
-    if (*evicted == NULL && connection->has_work && with_work < work_slots(peers))
+    if (*evicted == nullptr && connection->has_work && with_work < work_slots(peers))
         *evicted = choose_without_work(peers, now);
-    return *evicted != NULL ? PEERS_ADMITTED_EVICTS : PEERS_FULL;
+    return *evicted != nullptr ? PEERS_ADMITTED_EVICTS : PEERS_FULL;
 }

@@ -75,7 +75,7 @@ struct taken {
     size_t count;
 };
 
-// Leaves out the connection that would be replaced, and a dial to `key`. Either may be NULL.
+// Leaves out the connection that would be replaced, and a dial to `key`. Either may be nullptr.
 static void find_taken(const struct peers *peers, const struct connected_peer *leaving,
                        const struct transport_key *key, struct taken *taken)
 {
@@ -89,7 +89,7 @@ static void find_taken(const struct peers *peers, const struct connected_peer *l
             taken->groups[taken->count++] = connection->wide;
     }
     for (size_t i = 0; i < peers->dials_count && taken->count < 2 * CONNECTIONS_OURS; i++) {
-        if (key == NULL || !key_equal(&peers->dials[i].key, key))
+        if (key == nullptr || !key_equal(&peers->dials[i].key, key))
             taken->groups[taken->count++] = peers->dials[i].wide;
     }
 }
@@ -107,7 +107,7 @@ bool peers_is_network_taken(const struct peers *peers, const struct ip *address,
                             const struct transport_key *key)
 {
     struct taken taken;
-    find_taken(peers, NULL, key, &taken);
+    find_taken(peers, nullptr, key, &taken);
     return is_taken(&taken, address_group_wide(address));
 }
 
@@ -126,7 +126,7 @@ static struct fixed_peer *find_fixed(const struct peers *peers, const struct tra
         if (key_equal(&peers->fixed[i].key, key))
             return &peers->fixed[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool is_meant(const struct book_node *node, enum wish wish)
@@ -176,8 +176,8 @@ static bool is_ours(const struct peers *peers, const struct book_node *node)
         return false;
     const struct book_record *record = node->record;
     const struct fixed_peer *fixed = find_fixed(peers, &record->key);
-    return peers_find_node(peers, &record->id, &record->key) != NULL ||
-           is_dialled(peers, &record->key) || (fixed != NULL && fixed->failures == 0);
+    return peers_find_node(peers, &record->id, &record->key) != nullptr ||
+           is_dialled(peers, &record->key) || (fixed != nullptr && fixed->failures == 0);
 }
 
 // Cheap checks first, as it runs for the whole book.
@@ -202,7 +202,7 @@ void outbound_find(const struct peers *peers, enum wish wish, const struct conne
                    struct now now, struct dial_choice *found)
 {
     struct taken taken;
-    find_taken(peers, leaving, NULL, &taken);
+    find_taken(peers, leaving, nullptr, &taken);
     found->unreached_count = 0;
     found->reached_count = 0;
     found->best = BOOK_NONE;
@@ -244,9 +244,9 @@ bool peers_add_fixed(struct peers *peers, const struct endpoint *endpoint,
     if (endpoint->address.family == IP_NONE)
         return false;
     struct fixed_peer *known = find_fixed(peers, key);
-    if (known != NULL && endpoint_equal(&known->endpoint, endpoint))
+    if (known != nullptr && endpoint_equal(&known->endpoint, endpoint))
         return true;
-    if (known != NULL)
+    if (known != nullptr)
         *known = peers->fixed[--peers->fixed_count];
     size_t index = 0;
     while (index < peers->fixed_count && !endpoint_equal(&peers->fixed[index].endpoint, endpoint))
@@ -255,7 +255,7 @@ bool peers_add_fixed(struct peers *peers, const struct endpoint *endpoint,
         return false;
     peers->fixed = peers_grow(peers->fixed, index, &peers->fixed_capacity, sizeof *peers->fixed);
     peers->fixed[index] =
-        (struct fixed_peer){.endpoint = *endpoint, .key = *key, .has_moved = known != NULL};
+        (struct fixed_peer){.endpoint = *endpoint, .key = *key, .has_moved = known != nullptr};
     peers->fixed_count += index == peers->fixed_count;
     peers_look_again(peers);
     return true;
@@ -307,7 +307,7 @@ static bool dial_fixed(struct peers *peers, struct now now, struct mono_time *la
         if (peers_is_connected(peers, &fixed->key) || is_dialled(peers, &fixed->key))
             continue;
         bool is_banned = peers_is_banned(peers, &fixed->endpoint.address, now) ||
-                         peers_is_banned_node(peers, NULL, &fixed->key, now);
+                         peers_is_banned_node(peers, nullptr, &fixed->key, now);
         if (is_banned && fixed->next_dial.ms <= now.mono.ms)
             fixed->next_dial.ms = now.mono.ms + PEERS_RETRY_MIN_MS;
         if (fixed->next_dial.ms > now.mono.ms) {
@@ -371,7 +371,7 @@ static bool dial_lost(struct peers *peers, const struct outbound_counts *counts,
     struct dial_choice found;
     if (!is_wanted(peers, counts, WISH_LOST))
         return false;
-    outbound_find(peers, WISH_LOST, NULL, now, &found);
+    outbound_find(peers, WISH_LOST, nullptr, now, &found);
     if (found.best == BOOK_NONE)
         return false;
     if (peers->lost_at.ms > now.mono.ms) {
@@ -387,12 +387,12 @@ bool peers_dial_node(struct peers *peers, const struct node_id *id, struct now n
                      struct peers_dial *dial)
 {
     const struct book_node *node = book_find(peers, id);
-    if (node == NULL || peers_find_node(peers, id, &node->record->key) != NULL ||
+    if (node == nullptr || peers_find_node(peers, id, &node->record->key) != nullptr ||
         is_dialled(peers, &node->record->key))
         return false;
     const struct outbound_counts counts = outbound_count(peers, now);
     struct fixed_peer *fixed = find_fixed(peers, &node->record->key);
-    if (fixed != NULL)
+    if (fixed != nullptr)
         dial_seed(peers, fixed, dial);
     else if (counts.chosen <= counts.slots + PEERS_EXTRA)
         dial_node(peers, node, WISH_RANDOM, dial);
@@ -405,7 +405,7 @@ bool peers_dial_node(struct peers *peers, const struct node_id *id, struct now n
 void peers_retry_node(struct peers *peers, const struct node_id *id, struct now now)
 {
     struct book_node *node = book_find(peers, id);
-    if (node == NULL || peers->connections_count > 0)
+    if (node == nullptr || peers->connections_count > 0)
         return;
     node->next_dial = mono_min(node->next_dial, now.mono);
     peers_look_again(peers);
@@ -442,7 +442,7 @@ bool peers_next_dial(struct peers *peers, struct now now, struct peers_dial *dia
     for (size_t i = 0; i < sizeof wishes / sizeof wishes[0]; i++) {
         if (!is_wanted(peers, &counts, wishes[i]))
             continue;
-        outbound_find(peers, wishes[i], NULL, now, &found);
+        outbound_find(peers, wishes[i], nullptr, now, &found);
         later = mono_min(later, found.later);
         bool is_drawn = wishes[i] == WISH_RANDOM || wishes[i] == WISH_TRIED;
         size_t chosen = is_drawn ? draw(peers, &found) : found.best;
@@ -465,7 +465,7 @@ bool peers_next_dial(struct peers *peers, struct now now, struct peers_dial *dia
 static void node_failed(struct peers *peers, const struct node_id *id, struct now now)
 {
     struct book_node *node = book_find(peers, id);
-    if (node == NULL)
+    if (node == nullptr)
         return;
     if (node->failures < UINT8_MAX)
         node->failures++;
@@ -480,7 +480,7 @@ static void node_failed(struct peers *peers, const struct node_id *id, struct no
 static void fixed_failed(struct peers *peers, const struct transport_key *key, struct now now)
 {
     struct fixed_peer *fixed = find_fixed(peers, key);
-    if (fixed == NULL || fixed->has_moved)
+    if (fixed == nullptr || fixed->has_moved)
         return;
     if (fixed->failures < UINT8_MAX)
         fixed->failures++;
@@ -494,13 +494,13 @@ void peers_failed(struct peers *peers, const struct transport_key *key, struct n
     if (dial.role == PEER_ROLE_NONE)
         return;
     // The node that was dialled; other records may claim the same key.
-    struct book_node *node = dial.has_moved ? NULL : book_find(peers, &dial.id);
-    if (node != NULL) {
+    struct book_node *node = dial.has_moved ? nullptr : book_find(peers, &dial.id);
+    if (node != nullptr) {
         node->is_lost = node->is_reached;
         node->called = now.mono;
     }
     // A dial that fails during the back-off, as those of dial_lost can, does not lengthen it.
-    if (node != NULL && node->next_dial.ms <= now.mono.ms) {
+    if (node != nullptr && node->next_dial.ms <= now.mono.ms) {
         node_failed(peers, &dial.id, now);
         // Soon try the node's other address family once, as this machine may lack one of them.
         if (node->has_both && node->failures == 1)
@@ -516,7 +516,7 @@ void peers_failed(struct peers *peers, const struct transport_key *key, struct n
 // lasted less than STABLE_MS.
 void peers_postpone(struct peers *peers, const struct transport_key *key, struct now now)
 {
-    if (key != NULL)
+    if (key != nullptr)
         outbound_take_dial(peers, key);
     peers->paused_until = mono_after(now.mono, PEERS_POSTPONE_MS);
     for (size_t i = 0; i < peers->book_count && peers->connections_count == 0; i++) {
@@ -532,7 +532,7 @@ void peers_postpone(struct peers *peers, const struct transport_key *key, struct
 void outbound_opened(struct peers *peers, const struct peers_connection *connection)
 {
     struct book_node *node = book_find(peers, &connection->id);
-    if (node == NULL)
+    if (node == nullptr)
         return;
     node->is_reached = true;
     node->confirmed |= book_address_of(node->record, &connection->endpoint.address);
@@ -553,7 +553,7 @@ void outbound_alone(struct peers *peers, struct now now)
 void peers_redial_soon(struct peers *peers, uint32_t peer)
 {
     struct connected_peer *connection = peers_find_connection(peers, peer);
-    if (connection != NULL)
+    if (connection != nullptr)
         connection->is_redialled_soon = true;
 }
 
@@ -568,14 +568,14 @@ void outbound_lost(struct peers *peers, const struct connected_peer *connection,
         fixed_failed(peers, &connection->connection.key, now);
         return;
     }
-    if (node != NULL) {
+    if (node != nullptr) {
         node->failures = 0;
         node->next_dial = mono_after(now.mono, connection->is_redialled_soon ? PEERS_SOON_MS
                                                                              : PEERS_RETRY_MIN_MS);
     }
-    if (fixed != NULL)
+    if (fixed != nullptr)
         fixed->failures = 0;
-    if (fixed != NULL && connection->is_redialled_soon)
+    if (fixed != nullptr && connection->is_redialled_soon)
         fixed->next_dial = mono_after(now.mono, PEERS_SOON_MS);
 }
 
@@ -585,7 +585,7 @@ void outbound_measured(struct peers *peers, struct connected_peer *connection, u
     if (connection->role == PEER_ROLE_TRIED && connection->round_trip_ms == 0)
         peers->measured++;
     connection->round_trip_ms = ms;
-    if (node != NULL)
+    if (node != nullptr)
         node->round_trip_ms = ms;
     peers_look_again(peers);
 }
@@ -593,7 +593,7 @@ void outbound_measured(struct peers *peers, struct connected_peer *connection, u
 void peers_round_trip(struct peers *peers, uint32_t peer, uint32_t ms)
 {
     struct connected_peer *connection = peers_find_connection(peers, peer);
-    if (connection == NULL)
+    if (connection == nullptr)
         return;
     if (ms >= UNMEASURED_MS)
         ms = UNMEASURED_MS - 1;

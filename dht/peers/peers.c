@@ -44,7 +44,7 @@ struct peers *peers_new(const struct env *env, const struct peers_config *config
 
 void peers_free(struct peers *peers)
 {
-    if (peers == NULL)
+    if (peers == nullptr)
         return;
     for (size_t i = 0; i < peers->book_count; i++)
         free(peers->book[i].record);
@@ -91,7 +91,7 @@ struct connected_peer *peers_find_connection(const struct peers *peers, uint32_t
         if (peers->connections[i].connection.peer == peer)
             return &peers->connections[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 struct connected_peer *peers_find_node(const struct peers *peers, const struct node_id *id,
@@ -102,7 +102,7 @@ struct connected_peer *peers_find_node(const struct peers *peers, const struct n
         if (key_equal(&connection->key, key) || id_equal(&connection->id, id))
             return &peers->connections[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 void peers_remove_connection(struct peers *peers, struct connected_peer *connection, struct now now)
@@ -189,13 +189,13 @@ static enum peers_admission check_duplicate(struct peers *peers, struct connecte
 static enum peers_admission admit(struct peers *peers, const struct peers_connection *connection,
                                   enum peer_role role, struct now now, uint32_t *evicted)
 {
-    struct connected_peer *loser = NULL;
+    struct connected_peer *loser = nullptr;
     enum peers_admission admission = PEERS_ADMITTED;
     if (connection->way == PEER_INBOUND)
         admission = inbound_admit(peers, connection, now, &loser);
     if (admission == PEERS_FULL)
         return PEERS_FULL;
-    if (loser != NULL) {
+    if (loser != nullptr) {
         *evicted = loser->connection.peer;
         peers_remove_connection(peers, loser, now);
     }
@@ -235,7 +235,7 @@ enum peers_admission peers_opened(struct peers *peers, const struct peers_connec
         admission = PEERS_IS_SELF;
     else if (bans_hit_connection(peers, connection, now))
         admission = PEERS_BANNED;
-    else if (other != NULL)
+    else if (other != nullptr)
         return check_duplicate(peers, other, connection, role, evicted);
     else
         admission = has_slot ? admit(peers, connection, role, now, evicted) : PEERS_FULL;
@@ -251,7 +251,7 @@ enum peers_admission peers_opened(struct peers *peers, const struct peers_connec
 void peers_closed(struct peers *peers, uint32_t peer, struct now now)
 {
     struct connected_peer *connection = peers_find_connection(peers, peer);
-    if (connection == NULL)
+    if (connection == nullptr)
         return;
     if (connection->role != PEER_ROLE_NONE)
         outbound_lost(peers, connection, now.mono.ms - connection->since.ms, now);
@@ -263,7 +263,7 @@ void peers_closed(struct peers *peers, uint32_t peer, struct now now)
 bool peers_identify(struct peers *peers, uint32_t peer, const struct node_record *record)
 {
     struct connected_peer *connection = peers_find_connection(peers, peer);
-    if (connection == NULL || !key_equal(&connection->connection.key, &record->transport_key))
+    if (connection == nullptr || !key_equal(&connection->connection.key, &record->transport_key))
         return false;
     struct node_id id = record_node_id(record);
     if (id_equal(&connection->connection.id, &id))
@@ -273,7 +273,7 @@ bool peers_identify(struct peers *peers, uint32_t peer, const struct node_record
     // A record from a third party may name a wrong transport key. This one came from the key's
     // owner.
     struct book_node *liar = book_find(peers, &connection->connection.id);
-    if (liar != NULL)
+    if (liar != nullptr)
         book_remove(peers, liar);
     connection->connection.id = id;
     connection->connection.sign_key = record->sign_key;
@@ -283,7 +283,7 @@ bool peers_identify(struct peers *peers, uint32_t peer, const struct node_record
 void peers_delivered(struct peers *peers, uint32_t peer, struct now now)
 {
     struct connected_peer *connection = peers_find_connection(peers, peer);
-    if (connection == NULL)
+    if (connection == nullptr)
         return;
     connection->delivered++;
     connection->delivered_at = now.mono;
@@ -292,14 +292,14 @@ void peers_delivered(struct peers *peers, uint32_t peer, struct now now)
 void peers_proved_work(struct peers *peers, uint32_t peer)
 {
     struct connected_peer *connection = peers_find_connection(peers, peer);
-    if (connection != NULL)
+    if (connection != nullptr)
         connection->connection.has_work = true;
 }
 
 bool peers_view(const struct peers *peers, uint32_t peer, struct peers_view *view)
 {
     const struct connected_peer *connection = peers_find_connection(peers, peer);
-    if (connection == NULL)
+    if (connection == nullptr)
         return false;
     *view = (struct peers_view){
         .connection = connection->connection,
@@ -316,7 +316,7 @@ bool peers_view(const struct peers *peers, uint32_t peer, struct peers_view *vie
 bool peers_is_connected(const struct peers *peers, const struct transport_key *key)
 {
     static const struct node_id unknown;
-    return peers_find_node(peers, &unknown, key) != NULL;
+    return peers_find_node(peers, &unknown, key) != nullptr;
 }
 
 size_t peers_count(const struct peers *peers, enum peer_way way)

@@ -142,10 +142,10 @@ void peers_retry_fixed(struct peers *peers, struct now now);
 void peers_adopt_dial(struct peers *peers, const struct peers_dial *dial);
 void peers_failed(struct peers *peers, const struct transport_key *key, struct now now);
 // Ends a dial that has not left this machine, without a failure. peers_next_dial then pauses for
-// PEERS_POSTPONE_MS. `key` is NULL if the caller has dialled by itself.
+// PEERS_POSTPONE_MS. `key` is nullptr if the caller has dialled by itself.
 void peers_postpone(struct peers *peers, const struct transport_key *key, struct now now);
 // Whether an outbound connection or dial goes to the /16 or /32 of this address. Never in crowded
-// pools. A dial to the node with `key`, which may be NULL, does not count.
+// pools. A dial to the node with `key`, which may be nullptr, does not count.
 bool peers_is_network_taken(const struct peers *peers, const struct ip *address,
                             const struct transport_key *key);
 // An outbound connection to close because others are better: the trial has ended, or a rotation is
@@ -210,7 +210,7 @@ bool peers_is_banned(const struct peers *peers, const struct ip *address, struct
 // False if the address is banned, and none of its nodes is spared. Called at accept, before memory
 // is allocated.
 bool peers_may_accept(const struct peers *peers, const struct ip *address, struct now now);
-// Ban by node id or transport key; either may be NULL.
+// Ban by node id or transport key; either may be nullptr.
 bool peers_is_banned_node(const struct peers *peers, const struct node_id *id,
                           const struct transport_key *key, struct now now);
 // Bans an address on behalf of the operator, also in crowded pools. Does not close connections.

@@ -30,7 +30,7 @@ static bool is_serving(const struct peers *peers, const struct book_node *node, 
     return (int64_t)node->expiry > wall_seconds(now.wall) &&
            record_decode(node->record->bytes, node->record->size, &record) &&
            (record.flags & RECORD_MINERS) != 0 &&
-           (node->failures == 0 || find_connection(peers, node) != NULL);
+           (node->failures == 0 || find_connection(peers, node) != nullptr);
 }
 
 bool peers_find_server(struct peers *peers, struct now now, struct endpoint *endpoint)
@@ -53,7 +53,7 @@ static struct public_node describe(const struct peers *peers, const struct book_
 {
     const struct connected_peer *peer = find_connection(peers, node);
     uint8_t confirmed = node->confirmed;
-    if (peer != NULL)
+    if (peer != nullptr)
         confirmed |= book_address_of(node->record, &peer->connection.endpoint.address);
     const struct endpoint *endpoint =
         confirmed == BOOK_IPV6 ? &node->record->ipv6 : book_first_endpoint(node->record);

@@ -49,7 +49,7 @@ static struct worth worth_of(const struct peers *peers, const struct book_node *
         worth.since_ms = node->failures;
     }
     // Only peers that we chose: an inbound connection alone must not earn a slot.
-    if (connection != NULL && connection->role != PEER_ROLE_NONE &&
+    if (connection != nullptr && connection->role != PEER_ROLE_NONE &&
         id_equal(&connection->connection.id, &record->id)) {
         worth.class = 0;
         worth.delivered = connection->delivered;
@@ -74,7 +74,7 @@ static int compare_worth(const void *a, const void *b)
 static void checksum(const uint8_t *data, size_t size, uint8_t out[CHECKSUM_SIZE])
 {
     uint8_t hash[crypto_generichash_BYTES];
-    crypto_generichash(hash, sizeof hash, data, size, NULL, 0);
+    crypto_generichash(hash, sizeof hash, data, size, nullptr, 0);
     memcpy(out, hash, CHECKSUM_SIZE);
 }
 
@@ -134,7 +134,7 @@ static bool is_whole(const uint8_t *data, size_t size)
 {
     uint8_t sum[CHECKSUM_SIZE];
     struct peer_saved saved;
-    if (data == NULL || size < CHECKSUM_SIZE || size > PEERS_SAVED_SIZE_MAX)
+    if (data == nullptr || size < CHECKSUM_SIZE || size > PEERS_SAVED_SIZE_MAX)
         return false;
     size -= CHECKSUM_SIZE;
     checksum(data, size, sum);

@@ -172,7 +172,7 @@ bool key_equal(const struct transport_key *a, const struct transport_key *b);
 // False if either id is zeros.
 bool id_equal(const struct node_id *a, const struct node_id *b);
 struct connected_peer *peers_find_connection(const struct peers *peers, uint32_t peer);
-// The connection to the node with this id or key, or NULL.
+// The connection to the node with this id or key, or nullptr.
 struct connected_peer *peers_find_node(const struct peers *peers, const struct node_id *id,
                                        const struct transport_key *key);
 void peers_remove_connection(struct peers *peers, struct connected_peer *connection,
@@ -239,7 +239,7 @@ struct dial_choice {
     struct mono_time later; // when another candidate becomes available
 };
 
-// Finds the candidates for a wish, as if the connection `leaving` (may be NULL) were closed.
+// Finds the candidates for a wish, as if the connection `leaving` (may be nullptr) were closed.
 void outbound_find(const struct peers *peers, enum wish wish, const struct connected_peer *leaving,
                    struct now now, struct dial_choice *found);
 // A connection that fills an outbound slot was established.
@@ -257,7 +257,7 @@ struct peer_dial outbound_take_dial(struct peers *peers, const struct transport_
 // inbound.c.
 
 // Whether the address or its network has reached its limit of inbound connections. `replaced` is
-// not counted, and may be NULL.
+// not counted, and may be nullptr.
 bool inbound_is_source_full(const struct peers *peers, const struct ip *address,
                             const struct connected_peer *replaced);
 // Whether an inbound connection gets a slot, if necessary that of *evicted.

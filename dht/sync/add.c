@@ -32,8 +32,8 @@ static enum verdict add_share(struct sync *sync, const struct batch *batch,
         .source = share->peer,
         .bytes = batch->bytes.data + share->offset,
         .size = share->size,
-        .body = body == NULL ? NULL : batch->bytes.data + body->offset,
-        .body_size = body == NULL ? 0 : body->size,
+        .body = body == nullptr ? nullptr : batch->bytes.data + body->offset,
+        .body_size = body == nullptr ? 0 : body->size,
         .is_sync = true,
     };
     return sync->fetching.chain->add_share(sync->fetching.chain->context, &arrival, now);
@@ -54,8 +54,8 @@ static bool add_item(struct sync *sync, struct batch *batch, const struct item *
                      const struct item *body, struct now now)
 {
     enum verdict verdict = add_share(sync, batch, share, body, now);
-    if (verdict == VERDICT_INVALID && body != NULL)
-        verdict = add_share(sync, batch, share, NULL, now);
+    if (verdict == VERDICT_INVALID && body != nullptr)
+        verdict = add_share(sync, batch, share, nullptr, now);
     if (verdict == VERDICT_VALID || verdict == VERDICT_UNKNOWN)
         return true;
     if (verdict == VERDICT_INVALID &&
@@ -74,7 +74,7 @@ static bool add_next(struct sync *sync, struct batch *batch, struct now now)
     if (is_grain)
         memcpy(id.bytes, ids + batch->grain * sizeof id, sizeof id);
     const struct item *share = sync_batch_find_share(batch, &id);
-    if (share != NULL && !add_item(sync, batch, share, is_grain ? NULL : body, now))
+    if (share != nullptr && !add_item(sync, batch, share, is_grain ? nullptr : body, now))
         return false;
     batch->grain = is_grain ? batch->grain + 1 : 0;
     batch->link += !is_grain;
@@ -107,8 +107,8 @@ static void give_up_link(struct sync *sync, struct batch *batch, size_t link,
                          const struct lack *lack, struct now now)
 {
     uint32_t number = sync_batch_find_share(batch, &batch->bodies[link].id)->peer;
-    const struct sync_peer *sender = lack != NULL ? sync_find_peer(sync, lack->source) : NULL;
-    if (sender != NULL && !peer_set_has(&batch->failed, sync_slot(sync, sender)))
+    const struct sync_peer *sender = lack != nullptr ? sync_find_peer(sync, lack->source) : nullptr;
+    if (sender != nullptr && !peer_set_has(&batch->failed, sync_slot(sync, sender)))
         number = sender->number;
     sync_batch_suspect(batch, link);
     sync_fetch_batch_failed(sync, batch, number, now);
@@ -118,7 +118,7 @@ static void judge_suspects(struct sync *sync, struct batch *batch, struct now no
 {
     for (size_t i = 0; i < batch->suspects_count; i++) {
         struct sync_peer *peer = sync_find_peer(sync, batch->suspects[i].peer);
-        if (peer == NULL || !sync_suspect_is_false(&batch->suspects[i], sync->fetching.chain))
+        if (peer == nullptr || !sync_suspect_is_false(&batch->suspects[i], sync->fetching.chain))
             continue;
         sync_choice_avoid(peer, AVOID_FAILED_MS, now);
         sync_blame(sync, peer->number, PEER_FAULT_BAD_ANSWER, now);
@@ -138,9 +138,9 @@ static void check_time(struct sync *sync, struct batch *batch, size_t link, stru
     batch->pending = link;
     bool is_overdue =
         now.mono.ms - batch->pending_since.ms >= (int64_t)PENDING_MS * (1 + batch->failures);
-    if (is_overdue && lack != NULL && lack->refusals == 0)
+    if (is_overdue && lack != nullptr && lack->refusals == 0)
         sync_fetch_batch_late(sync, batch, lack->source, now);
-    else if (is_overdue || (lack != NULL && sync_lack_is_hopeless(sync, lack)))
+    else if (is_overdue || (lack != nullptr && sync_lack_is_hopeless(sync, lack)))
         give_up_link(sync, batch, link, lack, now);
 }
 

@@ -24,11 +24,11 @@ static void forget_bytes(struct batch *batch)
 {
     buffer_clear(&batch->bytes);
     free(batch->items);
-    batch->items = NULL;
+    batch->items = nullptr;
     batch->items_count = 0;
     batch->missing_count = 0;
     free(batch->side_bodies);
-    batch->side_bodies = NULL;
+    batch->side_bodies = nullptr;
     batch->side_bodies_count = 0;
     for (size_t i = 0; i < batch->links_count; i++)
         batch->bodies[i].size = 0;
@@ -36,7 +36,7 @@ static void forget_bytes(struct batch *batch)
 
 void sync_batch_free(struct batch *batch)
 {
-    if (batch == NULL)
+    if (batch == nullptr)
         return;
     forget_bytes(batch);
     free(batch);
@@ -83,7 +83,7 @@ struct item *sync_batch_find_share(const struct batch *batch, const struct hash2
 {
     struct item key = {.id = *id};
     if (batch->items_count == 0)
-        return NULL;
+        return nullptr;
     return bsearch(&key, batch->items, batch->items_count, sizeof key, sorted_compare_hashes);
 }
 
@@ -115,7 +115,7 @@ static struct item *find_body(struct batch *batch, const struct hash256 *id)
         if (hash_equal(&bodies[i].id, id))
             return &bodies[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 bool sync_batch_add_bodies(struct batch *batch, const struct peer_message *message, uint32_t peer,
@@ -131,7 +131,7 @@ bool sync_batch_add_bodies(struct batch *batch, const struct peer_message *messa
         struct hash256 id = peer_id_at(&message->ids, count);
         struct item *body = find_body(batch, &id);
         size_t ids_count;
-        if (body == NULL || !read_body(bytes.data, bytes.size, &ids, &ids_count))
+        if (body == nullptr || !read_body(bytes.data, bytes.size, &ids, &ids_count))
             return false;
         if (body->size == 0 && keep(batch, body, bytes, peer))
             (*added)++;
@@ -150,7 +150,7 @@ bool sync_batch_add_shares(struct batch *batch, const struct peer_message *messa
         if (!peer_share_id(&bytes, &id))
             return false;
         struct item *item = sync_batch_find_share(batch, &id);
-        if (item == NULL)
+        if (item == nullptr)
             return false;
         if (item->size > 0 || !keep(batch, item, bytes, peer))
             continue;
@@ -189,7 +189,7 @@ static size_t list_link(struct batch *batch, size_t link, const struct fetching 
                         size_t count)
 {
     const struct network_chain *chain = fetching->chain;
-    const uint8_t *ids = NULL;
+    const uint8_t *ids = nullptr;
     size_t ids_count =
         batch->heights[link] > fetching->bodies_only_to ? sync_batch_grains(batch, link, &ids) : 0;
     batch->items[count++] = (struct item){.id = batch->bodies[link].id};
@@ -228,12 +228,12 @@ void sync_batch_list_side_bodies(struct batch *batch, const struct fetching *fet
     size_t most = sync_side_count(fetching, MISSING_BODY);
     size_t capacity = 0;
     batch->stage = BATCH_WANTS_SIDE_BODIES;
-    for (size_t i = 0; chain->side_anchor != NULL && i < batch->items_count; i++) {
+    for (size_t i = 0; chain->side_anchor != nullptr && i < batch->items_count; i++) {
         const struct item *item = &batch->items[i];
         const struct bytes_view share = {batch->bytes.data + item->offset, item->size};
         struct hash256 id;
         if (batch->side_bodies_count == most || !chain->side_anchor(fetching->proof, &share, &id) ||
-            chain->has_link(chain->context, &id) || find_body(batch, &id) != NULL)
+            chain->has_link(chain->context, &id) || find_body(batch, &id) != nullptr)
             continue;
         MEMORY_APPEND(batch->side_bodies, batch->side_bodies_count, capacity,
                       (struct item){.id = id});
@@ -270,14 +270,14 @@ bool sync_suspect_is_false(const struct suspect *suspect, const struct network_c
 bool sync_batch_find_missing(const struct batch *batch, size_t *link)
 {
     for (size_t i = 0; i < batch->links_now; i++) {
-        const uint8_t *ids = NULL;
+        const uint8_t *ids = nullptr;
         size_t count = sync_batch_grains(batch, i, &ids);
         for (size_t k = 0; k < count; k++) {
             struct hash256 id;
             memcpy(id.bytes, ids + k * ID_SIZE, ID_SIZE);
             const struct item *item = sync_batch_find_share(batch, &id);
             *link = i;
-            if (item != NULL && item->size == 0)
+            if (item != nullptr && item->size == 0)
                 return true;
         }
     }

@@ -101,7 +101,7 @@ bool sync_batch_add_shares(struct batch *batch, const struct peer_message *messa
 void sync_batch_list_shares(struct batch *batch, const struct fetching *fetching);
 // All shares are present: lists the bodies of their anchors that are beside the proven chain.
 void sync_batch_list_side_bodies(struct batch *batch, const struct fetching *fetching);
-// NULL if the batch does not need this share.
+// nullptr if the batch does not need this share.
 struct item *sync_batch_find_share(const struct batch *batch, const struct hash256 *id);
 bool sync_batch_has_share_of(const struct batch *batch, uint32_t peer);
 // Returns the number of ids in the body of a link.
@@ -128,7 +128,8 @@ void sync_fetch_batch_done(struct sync *sync, struct now now);
 
 // choice.c.
 //
-// The peer to ask for a batch now, or NULL. *is_known: some peer may still have the missing data.
+// The peer to ask for a batch now, or nullptr. *is_known: some peer may still have the missing
+// data.
 struct sync_peer *sync_choice_peer(struct sync *sync, const struct batch *batch, struct now now,
                                    bool *is_known);
 // Whether a peer that may have the next links can be asked for their bodies.

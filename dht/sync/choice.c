@@ -80,7 +80,7 @@ static bool is_free(const struct sync_peer *peer, enum batch_stage stage, struct
 // before, if possible: an attacker could take it, stay silent, and return with a new identity.
 static bool is_better(const struct sync_peer *peer, const struct sync_peer *best, bool is_first)
 {
-    if (best == NULL)
+    if (best == nullptr)
         return true;
     if (is_first && has_answered(peer) != has_answered(best))
         return has_answered(peer);
@@ -92,7 +92,7 @@ static bool is_better(const struct sync_peer *peer, const struct sync_peer *best
 struct sync_peer *sync_choice_peer(struct sync *sync, const struct batch *batch, struct now now,
                                    bool *is_known)
 {
-    struct sync_peer *best = NULL;
+    struct sync_peer *best = nullptr;
     bool is_first = batch == sync->fetching.batches[0];
     enum peer_class best_class = CLASS_NONE;
     for (size_t i = 0; i < sync->slots_used; i++) {
@@ -102,7 +102,7 @@ struct sync_peer *sync_choice_peer(struct sync *sync, const struct batch *batch,
         enum peer_class class = class_of(sync, peer, batch, now);
         if (class < best_class) {
             best_class = class;
-            best = NULL;
+            best = nullptr;
         }
         if (class == best_class && is_free(peer, batch->stage, now) &&
             is_better(peer, best, is_first))
@@ -117,7 +117,7 @@ bool sync_choice_has_free_peer(struct sync *sync, struct now now)
     const struct batch next = {.heights = {sync->fetching.next_height}, .links_count = 1};
     bool is_known;
     const struct sync_peer *peer = sync_choice_peer(sync, &next, now, &is_known);
-    return peer != NULL && !sync_request_is_silent(peer, now);
+    return peer != nullptr && !sync_request_is_silent(peer, now);
 }
 
 bool sync_choice_has_source(const struct sync *sync, const struct batch *batch, uint32_t except)
@@ -139,8 +139,8 @@ bool sync_supply_is_single(const struct sync *sync)
 static bool is_better_supplier(const struct sync_peer *peer, const struct sync_peer *best,
                                struct now now)
 {
-    if (best == NULL || sync_choice_is_avoided(peer, now) != sync_choice_is_avoided(best, now))
-        return best == NULL || !sync_choice_is_avoided(peer, now);
+    if (best == nullptr || sync_choice_is_avoided(peer, now) != sync_choice_is_avoided(best, now))
+        return best == nullptr || !sync_choice_is_avoided(peer, now);
     if (sync_peer_rank(peer) != sync_peer_rank(best))
         return sync_peer_rank(peer) < sync_peer_rank(best);
     return peer->number < best->number; // the older connection
@@ -156,22 +156,22 @@ void sync_supply_step(struct sync *sync, struct now now)
         fetching->count > 0 ? fetching->batches[0]->heights[0] : fetching->next_height;
     struct sync_peer *peer = sync_find_peer(sync, supply->peer);
     bool is_slow =
-        peer != NULL && supply->link_ms > 0 &&
+        peer != nullptr && supply->link_ms > 0 &&
         (double)(now.mono.ms - supply->since.ms) > GRACE_MS + supply->link_ms * supply->links;
     if (is_slow) {
         peer->failed_fetches++;
         supply->link_ms *= 2; // the limit may be too tight for all peers
-    } else if (peer != NULL && sync_choice_serves(peer, height, height) &&
+    } else if (peer != nullptr && sync_choice_serves(peer, height, height) &&
                !sync_choice_is_avoided(peer, now)) {
         return;
     }
-    struct sync_peer *best = NULL;
+    struct sync_peer *best = nullptr;
     for (size_t i = 0; i < sync->slots_used; i++) {
         peer = &sync->peers[i];
         if (sync_choice_serves(peer, height, height) && is_better_supplier(peer, best, now))
             best = peer;
     }
-    supply->peer = best == NULL ? 0 : best->number;
+    supply->peer = best == nullptr ? 0 : best->number;
     supply->since = now.mono;
     supply->links = 0;
 }
@@ -182,9 +182,9 @@ void sync_supply_batch_done(struct sync *sync, const struct batch *batch)
     sync->supply.links += (uint32_t)batch->links_now;
     for (size_t i = 0; !sync->fetching.is_confirmed && i < batch->items_count; i++) {
         struct sync_peer *peer =
-            batch->items[i].peer == last ? NULL : sync_find_peer(sync, batch->items[i].peer);
+            batch->items[i].peer == last ? nullptr : sync_find_peer(sync, batch->items[i].peer);
         last = batch->items[i].peer;
-        if (peer != NULL)
+        if (peer != nullptr)
             peer->is_supplier = true;
     }
 }

@@ -72,11 +72,11 @@ bool sync_claim_has_candidate(const struct sync *sync, uint32_t except, struct n
 
 const struct sync_peer *sync_claim_best(const struct sync *sync, struct now now)
 {
-    const struct sync_peer *best = NULL;
+    const struct sync_peer *best = nullptr;
     for (size_t i = 0; i < sync->slots_used; i++) {
         const struct sync_peer *peer = &sync->peers[i];
         if (sync_claim_is_candidate(sync, peer, now) && sync_request_can(peer, now) &&
-            (best == NULL || is_before(peer, best, now)))
+            (best == nullptr || is_before(peer, best, now)))
             best = peer;
     }
     return best;
@@ -109,7 +109,7 @@ struct mono_time sync_claim_deadline(const struct sync *sync)
 void sync_claim_delay(struct sync *sync, uint32_t number, struct now now)
 {
     struct sync_peer *peer = sync_find_peer(sync, number);
-    if (peer == NULL)
+    if (peer == nullptr)
         return;
     peer->better_since = now.mono;
     peer->retry_ms = backoff_next(peer->retry_ms, RETRY_MIN_MS, RETRY_MAX_MS);

@@ -51,7 +51,7 @@
 static void update_confirmed(struct fetching *fetching)
 {
     const struct network_chain *chain = fetching->chain;
-    fetching->is_confirmed = fetching->is_confirmed || chain->is_confirmed == NULL ||
+    fetching->is_confirmed = fetching->is_confirmed || chain->is_confirmed == nullptr ||
                              chain->is_confirmed(chain->context);
 }
 
@@ -75,7 +75,7 @@ bool sync_fetch_begin(struct sync *sync, struct now now)
     uint32_t links = tip->height >= plan.height ? tip->height + 1 - plan.height : 0;
     sync->fetching = (struct fetching){
         .proof = proving->proof,
-        .chain = plan.chain != NULL ? plan.chain : sync->chain,
+        .chain = plan.chain != nullptr ? plan.chain : sync->chain,
         .tip = *tip,
         .peer = proving->peer,
         .is_far_ahead = proving->is_far_ahead,
@@ -87,7 +87,7 @@ bool sync_fetch_begin(struct sync *sync, struct now now)
         .share_size = SHARE_SIZE_GUESSED,
         .body_size = BODY_SIZE_GUESSED,
     };
-    proving->proof = NULL;
+    proving->proof = nullptr;
     update_confirmed(&sync->fetching);
     sync_progress_set(sync, 0, links, now);
     return true;
@@ -97,7 +97,7 @@ bool sync_fetch_begin(struct sync *sync, struct now now)
 // they lack.
 static void forget_added(struct sync *sync)
 {
-    if (sync->chain->forget_fetched != NULL)
+    if (sync->chain->forget_fetched != nullptr)
         sync->chain->forget_fetched(sync->chain->context);
     sync->batch_lacks.batch = 0;
     for (size_t kind = 0; kind < MISSING_KINDS; kind++)
@@ -107,7 +107,7 @@ static void forget_added(struct sync *sync)
 void sync_fetch_clear(struct sync *sync)
 {
     struct fetching *fetching = &sync->fetching;
-    if (fetching->proof == NULL)
+    if (fetching->proof == nullptr)
         return;
     forget_added(sync);
     for (size_t i = 0; i < fetching->count; i++)
@@ -123,7 +123,7 @@ static void give_up(struct sync *sync, int64_t refused_ms, struct now now)
 {
     struct sync_peer *prover = sync_find_peer(sync, sync->fetching.peer);
     struct hash256 id = sync->fetching.tip.id;
-    if (prover != NULL)
+    if (prover != nullptr)
         prover->failed_fetches++;
     sync_fetch_clear(sync);
     sync_claim_refuse_tip(sync, &id, mono_after(now.mono, refused_ms));
@@ -133,7 +133,7 @@ static void give_up(struct sync *sync, int64_t refused_ms, struct now now)
 // Otherwise the maker of a long branch of cheap links would be the only voter.
 static bool can_vote(const struct sync_peer *peer, const struct batch *batch)
 {
-    return peer != NULL && peer->claims_more && peer->claim.oldest <= batch->heights[0];
+    return peer != nullptr && peer->claims_more && peer->claim.oldest <= batch->heights[0];
 }
 
 // Whether the data of most peers has left the batch invalid. Only the peers from events.voters
@@ -143,7 +143,7 @@ static bool fails_with_most_peers(struct sync *sync, const struct batch *batch, 
 {
     uint32_t voters[SYNC_PEERS_MAX];
     size_t voters_count =
-        sync->events.voters == NULL ? 0 : sync->events.voters(sync->events.context, voters, now);
+        sync->events.voters == nullptr ? 0 : sync->events.voters(sync->events.context, voters, now);
     size_t count = 0;
     size_t failures = 0;
     for (size_t i = 0; i < voters_count; i++) {
@@ -172,7 +172,7 @@ static bool prefers_another_chain(const struct sync *sync, const struct sync_pee
         (sync_choice_serves(peer, height, height) &&
          !peer_set_has(&fetching->without_chain, sync_slot(sync, peer))))
         return false;
-    if (sync->chain->proof_work != NULL)
+    if (sync->chain->proof_work != nullptr)
         sync->chain->proof_work(fetching->proof, peer->claim.level, &work);
     return u256_compare(&peer->claim.work, &work) > 0;
 }
@@ -201,7 +201,7 @@ static bool starts_from_base(struct sync *sync, const struct batch *batch, struc
 {
     struct fetching *fetching = &sync->fetching;
     bool is_own = fetching->chain == sync->chain;
-    if (batch->links_count == 0 || sync->chain->proof_stuck == NULL ||
+    if (batch->links_count == 0 || sync->chain->proof_stuck == nullptr ||
         (is_own && !fetching->is_far_ahead) || !fails_with_most_peers(sync, batch, now) ||
         (is_own && sync_lead_wait_for_suppliers(sync, now)) ||
         !sync->chain->proof_stuck(fetching->proof, batch->heights[0], now))
@@ -261,7 +261,7 @@ static void start_again(struct sync *sync, struct batch *batch, struct now now)
 void sync_fetch_batch_late(struct sync *sync, struct batch *batch, uint32_t number, struct now now)
 {
     struct sync_peer *peer = sync_find_peer(sync, number);
-    if (peer != NULL)
+    if (peer != nullptr)
         sync_choice_avoid(peer, AVOID_FAILED_MS, now);
     // The peer may have altered the later batches too. Finding that out would take as long again
     // for each of them, so they are fetched again now.
@@ -276,7 +276,7 @@ void sync_fetch_batch_failed(struct sync *sync, struct batch *batch, uint32_t nu
                              struct now now)
 {
     struct sync_peer *peer = sync_find_peer(sync, number);
-    if (peer != NULL) {
+    if (peer != nullptr) {
         peer_set_add(&batch->failed, sync_slot(sync, peer));
         peer_set_add(&batch->ended_invalid, sync_slot(sync, peer));
     }
@@ -287,7 +287,7 @@ static void suspect_body(struct sync *sync, struct batch *batch, size_t link, st
 {
     const struct sync_peer *peer = sync_find_peer(sync, batch->bodies[link].peer);
     sync_batch_suspect(batch, link);
-    if (peer != NULL)
+    if (peer != nullptr)
         peer_set_add(&batch->suspected, sync_slot(sync, peer));
     start_again(sync, batch, now);
 }
@@ -416,7 +416,7 @@ static void request_from_any(struct sync *sync, struct batch *batch, struct now 
     // as missing objects.
     if (batch->stage == BATCH_WANTS_SIDE_BODIES && (is_missing || !is_known))
         batch->stage = BATCH_RECEIVED;
-    else if (peer != NULL)
+    else if (peer != nullptr)
         request_batch(sync, batch, peer, now);
     else if (!is_known && batch->requests == 0)
         end_round(sync, batch, now);
@@ -432,7 +432,7 @@ static size_t links_wanted(const struct fetching *fetching)
     return links > 0 ? links : 1;
 }
 
-// The next links of the proven chain that are not stored; NULL if there are none.
+// The next links of the proven chain that are not stored; nullptr if there are none.
 static struct batch *next_batch(struct sync *sync)
 {
     struct fetching *fetching = &sync->fetching;
@@ -451,7 +451,7 @@ static struct batch *next_batch(struct sync *sync)
     if (batch->links_count > 0)
         return batch;
     sync_batch_free(batch);
-    return NULL;
+    return nullptr;
 }
 
 static bool may_begin_batch(struct sync *sync, struct now now)
@@ -468,7 +468,7 @@ static bool may_begin_batch(struct sync *sync, struct now now)
 static enum chain_fetch fetch_state(struct sync *sync, struct now now)
 {
     const struct network_chain *chain = sync->chain;
-    if (chain->proof_fetched == NULL)
+    if (chain->proof_fetched == nullptr)
         return u256_compare(&sync->own.work, &sync->fetching.tip.work) >= 0
                    ? CHAIN_FETCH_DONE
                    : CHAIN_FETCH_LACKS_LINKS;
@@ -477,7 +477,7 @@ static enum chain_fetch fetch_state(struct sync *sync, struct now now)
 
 bool sync_fetch_lacks_links(struct sync *sync, struct now now)
 {
-    if (sync->fetching.proof == NULL)
+    if (sync->fetching.proof == nullptr)
         return false;
     struct sync_peer *prover = sync_find_peer(sync, sync->fetching.peer);
     switch (fetch_state(sync, now)) {
@@ -486,7 +486,7 @@ bool sync_fetch_lacks_links(struct sync *sync, struct now now)
     case CHAIN_FETCH_WAITS:
         break;
     case CHAIN_FETCH_DONE:
-        if (prover != NULL && sync->fetching.fetched_height > 0)
+        if (prover != nullptr && sync->fetching.fetched_height > 0)
             prover->failed_fetches = 0;
         if (sync->fetching.chain != sync->chain)
             sync_supply_end(sync, false);
@@ -499,7 +499,7 @@ bool sync_fetch_lacks_links(struct sync *sync, struct now now)
     case CHAIN_FETCH_CONTRADICTED:
         // After a second contradiction, the chain itself may be invalid. The delay keeps the node
         // from fetching it again and again without a pause.
-        if (prover != NULL && sync->supply.is_single)
+        if (prover != nullptr && sync->supply.is_single)
             prover->retry_at =
                 mono_after(now.mono, (int64_t)ROUND_MS * (prover->failed_fetches + 1));
         sync_supply_end(sync, true);
@@ -530,13 +530,13 @@ static bool is_out_of_side_bytes(const struct sync *sync)
 static void begin_batches(struct sync *sync, struct now now)
 {
     struct fetching *fetching = &sync->fetching;
-    while (fetching->proof != NULL && may_begin_batch(sync, now)) {
+    while (fetching->proof != nullptr && may_begin_batch(sync, now)) {
         struct batch *batch = next_batch(sync);
-        if (batch == NULL)
+        if (batch == nullptr)
             return;
         fetching->batches[fetching->count++] = batch;
         request_from_any(sync, batch, now);
-        if (fetching->proof == NULL || batch->requests == 0)
+        if (fetching->proof == nullptr || batch->requests == 0)
             return;
     }
 }
@@ -551,7 +551,7 @@ void sync_fetch_step(struct sync *sync, struct now now)
     for (size_t i = 0; i < fetching->count; i++)
         request_from_any(sync, fetching->batches[i], now);
     begin_batches(sync, now);
-    if (fetching->proof == NULL)
+    if (fetching->proof == nullptr)
         return;
     if (fetching->count == 0 && fetching->next_height > fetching->tip.height)
         give_up(sync, REFUSED_MISSING_MS, now); // the chain is complete, but is not followed
@@ -569,7 +569,7 @@ static struct batch *find_batch(const struct sync *sync, uint64_t serial)
         if (sync->fetching.batches[i]->serial == serial)
             return sync->fetching.batches[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 static void count_average(uint32_t *average, size_t bytes, size_t count)
@@ -629,16 +629,16 @@ void sync_fetch_answer(struct sync *sync, struct sync_peer *peer,
                        struct now now)
 {
     struct batch *batch =
-        sync_fetch_lacks_links(sync, now) ? find_batch(sync, request->batch) : NULL;
+        sync_fetch_lacks_links(sync, now) ? find_batch(sync, request->batch) : nullptr;
     unsigned slot = sync_slot(sync, peer);
     size_t added;
-    if (batch == NULL)
+    if (batch == nullptr)
         return;
     peer_set_remove(&batch->requested, slot);
     batch->requests--;
     if (sync_batch_is_received(batch))
         return;
-    if (message == NULL) {
+    if (message == nullptr) {
         time_out(sync, batch, slot, now);
         return;
     }
@@ -682,7 +682,7 @@ void sync_fetch_forget_peer(struct sync *sync, const struct sync_peer *peer)
 
 struct mono_time sync_fetch_deadline(const struct sync *sync, struct now now)
 {
-    if (sync->fetching.proof == NULL)
+    if (sync->fetching.proof == nullptr)
         return MONO_NEVER;
     if (sync->fetching.wants_check)
         return now.mono;

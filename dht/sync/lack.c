@@ -31,7 +31,7 @@ static const struct lack *find_lack(const struct lack_list *list, const struct h
 bool sync_lack_has(const struct sync *sync, enum missing_kind kind, const struct hash256 *id)
 {
     const struct lack *lack = find_lack(&sync->batch_lacks.lists[kind], id);
-    return lack != NULL && lack->is_listed;
+    return lack != nullptr && lack->is_listed;
 }
 
 // An object that is no longer missing stays in the list until its request is answered, so that the
@@ -42,7 +42,7 @@ static void keep_requested(struct sync *sync, const struct lack_list *old, struc
     size_t count = fresh->count;
     for (size_t i = 0; i < old->count; i++) {
         struct sync_peer *peer = sync_find_peer(sync, old->lacks[i].requested);
-        if (peer == NULL || find_lack(fresh, &old->lacks[i].id) != NULL)
+        if (peer == nullptr || find_lack(fresh, &old->lacks[i].id) != nullptr)
             continue;
         if (count == LACKS_MAX) {
             peer->has_dropped_lacks = true;
@@ -75,7 +75,7 @@ static void update(struct sync *sync, struct lack_set *set, const struct listing
     for (size_t i = 0; i < listing->count; i++) {
         const struct lack *old = find_lack(list, &listing->ids[i]);
         fresh.lacks[i] =
-            old != NULL ? *old : (struct lack){.id = listing->ids[i], .retry_at = first_at};
+            old != nullptr ? *old : (struct lack){.id = listing->ids[i], .retry_at = first_at};
         fresh.lacks[i].source = listing->sources[i];
         fresh.lacks[i].is_listed = true;
     }
@@ -107,7 +107,7 @@ void sync_lack_list_link(struct sync *sync, struct link_lack wanted, struct now 
     const struct network_chain *chain = sync->fetching.chain;
     struct listing listing;
     sync->batch_lacks.batch = sync->fetching.batches[0]->serial;
-    for (wanted.kind = 0; chain->link_lacking != NULL && wanted.kind < MISSING_KINDS;
+    for (wanted.kind = 0; chain->link_lacking != nullptr && wanted.kind < MISSING_KINDS;
          wanted.kind++) {
         listing.kind = wanted.kind;
         listing.count =
@@ -118,12 +118,12 @@ void sync_lack_list_link(struct sync *sync, struct link_lack wanted, struct now 
 
 const struct lack *sync_lack_worst(const struct sync *sync)
 {
-    const struct lack *worst = NULL;
+    const struct lack *worst = nullptr;
     for (size_t kind = 0; kind < MISSING_KINDS; kind++) {
         const struct lack_list *list = &sync->batch_lacks.lists[kind];
         for (size_t i = 0; i < list->count; i++) {
             const struct lack *lack = &list->lacks[i];
-            if (lack->is_listed && (worst == NULL || lack->refusals > worst->refusals))
+            if (lack->is_listed && (worst == nullptr || lack->refusals > worst->refusals))
                 worst = lack;
         }
     }
@@ -186,7 +186,7 @@ static bool is_asked(const struct sync_peer *peer, const struct lack_set *set, e
     return false;
 }
 
-// peers[i] is the peer to ask for the i-th lack, or NULL. Each peer gets one request for all its
+// peers[i] is the peer to ask for the i-th lack, or nullptr. Each peer gets one request for all its
 // lacks, except that a request can name only one header.
 static void request(struct sync *sync, struct lack_set *set, enum missing_kind kind,
                     struct sync_peer *const *peers, struct now now)
@@ -200,7 +200,7 @@ static void request(struct sync *sync, struct lack_set *set, enum missing_kind k
         struct request_spec spec = {.purpose = (enum purpose)(FOR_LACKING_SHARES + (int)kind),
                                     .ids = sync->ids,
                                     .batch = set->batch};
-        if (peer == NULL || !sync_request_can(peer, now) || is_asked(peer, set, spec.purpose) ||
+        if (peer == nullptr || !sync_request_can(peer, now) || is_asked(peer, set, spec.purpose) ||
             (set->batch == 0 &&
              !token_bucket_take(&peer->lack_requests, &requests_allowed, 1, now.mono)))
             continue;
@@ -235,14 +235,14 @@ static bool is_any_due(const struct lack_set *set, struct now now)
 static void request_set(struct sync *sync, struct lack_set *set, struct now now)
 {
     struct order order;
-    struct sync_peer *peers[LACKS_MAX] = {NULL};
+    struct sync_peer *peers[LACKS_MAX] = {nullptr};
     order_make(sync, &order, now);
     assert(order.count > 0); // this step runs only while there are peers
     for (enum missing_kind kind = 0; kind < MISSING_KINDS; kind++) {
         const struct lack_list *list = &set->lists[kind];
         for (size_t i = 0; i < list->count; i++) {
             const struct lack *lack = &list->lacks[i];
-            peers[i] = is_due(lack, now) ? choose(sync, set, lack, &order) : NULL;
+            peers[i] = is_due(lack, now) ? choose(sync, set, lack, &order) : nullptr;
         }
         request(sync, set, kind, peers, now);
     }
@@ -320,7 +320,7 @@ struct lack_answer {
 static bool was_requested(const struct lack_answer *answer, const struct hash256 *id)
 {
     const struct lack *lack = find_lack(answer->list, id);
-    return lack != NULL && lack->requested == answer->peer->number;
+    return lack != nullptr && lack->requested == answer->peer->number;
 }
 
 // False if the peer sent something unrequested or invalid.
@@ -405,11 +405,12 @@ void sync_lack_answer(struct sync *sync, struct sync_peer *peer, const struct sy
                                  .list = &set->lists[kind],
                                  .chain = is_sync ? sync->fetching.chain : sync->chain,
                                  .is_sync = is_sync};
-    if (message != NULL)
+    if (message != nullptr)
         deliver(sync, &answer, kind, message, now);
     // A full answer may have had no room for the object, so only a shorter one shows that the peer
     // lacks it.
-    bool is_refusal = message != NULL && (kind == MISSING_HEADER || !peer_answer_is_full(message));
+    bool is_refusal =
+        message != nullptr && (kind == MISSING_HEADER || !peer_answer_is_full(message));
     end_attempts(set, kind, peer->number, is_refusal, now);
     if (sync_request_count(peer, FOR_LACKING_SHARES, FOR_LACKING_HEADERS) == 0)
         peer->has_dropped_lacks = false;

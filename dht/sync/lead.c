@@ -16,7 +16,7 @@
 struct u256 sync_own_work(const struct sync *sync, uint32_t level)
 {
     struct u256 work = sync->own.work;
-    if (sync->chain->work_at != NULL && level != sync->own.level)
+    if (sync->chain->work_at != nullptr && level != sync->own.level)
         sync->chain->work_at(sync->chain->context, &sync->own, level, &work);
     return work;
 }
@@ -24,7 +24,7 @@ struct u256 sync_own_work(const struct sync *sync, uint32_t level)
 bool sync_proven_work(const struct sync *sync, uint32_t level, struct u256 *work)
 {
     *work = sync->proving.state.tip.work;
-    return sync->chain->proof_work == NULL ||
+    return sync->chain->proof_work == nullptr ||
            sync->chain->proof_work(sync->proving.proof, level, work);
 }
 
@@ -33,7 +33,7 @@ static bool is_far_ahead(const struct sync *sync, const struct u256 *work, const
     if (u256_compare(work, own) <= 0)
         return false;
     struct u256 lead = u256_subtract(work, own);
-    struct u256 margin = u256_multiply_u64(&sync->own.link_work, SYNC_BEHIND_LINKS, NULL);
+    struct u256 margin = u256_multiply_u64(&sync->own.link_work, SYNC_BEHIND_LINKS, nullptr);
     return u256_compare(&lead, &margin) > 0;
 }
 
@@ -45,7 +45,7 @@ void sync_lead_compare_claim(const struct sync *sync, struct sync_peer *peer)
     peer->claims_more = chain_is_outdone(&sync->own, &claim->work, &own);
     // A claim of a link that this node has needs no proof. Its recent work can still be higher: if
     // the peer counts from a low coin level, it includes old links that this node has pruned.
-    if (peer->claims_more && chain->work_at != NULL && !sync->own.is_damaged &&
+    if (peer->claims_more && chain->work_at != nullptr && !sync->own.is_damaged &&
         chain->has_link(chain->context, &claim->id))
         peer->claims_more = false;
     peer->claims_far_more = peer->claims_more && is_far_ahead(sync, &claim->work, &own);
@@ -85,7 +85,7 @@ static bool has_majority(struct sync *sync, struct now now)
         count += sync->peers[i].has_claim;
         ahead += sync->peers[i].claims_far_more;
     }
-    if (ahead == 0 || sync->events.voters == NULL)
+    if (ahead == 0 || sync->events.voters == nullptr)
         return 2 * ahead > count;
     size_t voters_count = sync->events.voters(sync->events.context, voters, now);
     // After the clock was set, no peer has a vote until its next HELLO. All peers count meanwhile.
@@ -94,7 +94,7 @@ static bool has_majority(struct sync *sync, struct now now)
     ahead = 0;
     for (size_t i = 0; i < voters_count; i++) {
         const struct sync_peer *peer = sync_find_peer(sync, voters[i]);
-        ahead += peer != NULL && peer->claims_far_more;
+        ahead += peer != nullptr && peer->claims_far_more;
     }
     return 2 * ahead > voters_count;
 }

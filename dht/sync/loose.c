@@ -47,7 +47,8 @@ static bool may_begin(const struct sync *sync, const struct sync_peer *peer, str
 
 static bool is_idle(const struct sync *sync)
 {
-    return sync->chain->loose != NULL && sync->phase == SYNC_DONE && sync->fetching.proof == NULL;
+    return sync->chain->loose != nullptr && sync->phase == SYNC_DONE &&
+           sync->fetching.proof == nullptr;
 }
 
 // Peers take turns in the order of their slots. A peer that reconnects gets a free slot, usually
@@ -190,14 +191,14 @@ void sync_loose_answer(struct sync *sync, const struct sync_request *request,
     bool is_good = true;
     sync->loose.request = 0;
     sync->is_catching_up = is_catching_up(sync, now);
-    if (message != NULL && request->purpose == FOR_LOOSE_IDS)
+    if (message != nullptr && request->purpose == FOR_LOOSE_IDS)
         receive_ids(sync, &message->ids);
-    else if (message != NULL && request->purpose == FOR_LOOSE_BODIES)
+    else if (message != nullptr && request->purpose == FOR_LOOSE_BODIES)
         is_good = add_bodies(sync, message);
-    else if (message != NULL)
+    else if (message != nullptr)
         is_good = add_shares(sync, message, now);
     sync->is_catching_up = false;
-    if (message == NULL || !is_good || sync->loose.useless_answers >= USELESS_ANSWERS_MAX)
+    if (message == nullptr || !is_good || sync->loose.useless_answers >= USELESS_ANSWERS_MAX)
         end_turn(sync);
     if (!is_good)
         sync_blame(sync, peer, PEER_FAULT_BAD_ANSWER, now);

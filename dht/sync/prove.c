@@ -74,13 +74,13 @@ struct mono_time sync_prove_deadline(const struct sync *sync, struct now now)
         struct mono_time slow_at = mono_after(proving->started, allowed_ms(proving) + 1);
         return mono_is_due(slow_at, now) ? mono_after(now.mono, FULL_RETRY_MS) : slow_at;
     }
-    return sync->fetching.proof == NULL ? sync_claim_deadline(sync) : MONO_NEVER;
+    return sync->fetching.proof == nullptr ? sync_claim_deadline(sync) : MONO_NEVER;
 }
 
 void sync_prove_clear(struct sync *sync)
 {
     struct proving *proving = &sync->proving;
-    if (proving->proof != NULL)
+    if (proving->proof != nullptr)
         sync->chain->proof_free(proving->proof);
     buffer_clear(&proving->remainder);
     buffer_clear(&proving->headers);
@@ -166,7 +166,7 @@ static bool charge_proof(struct sync *sync, struct now now)
     struct proving *proving = &sync->proving;
     struct proof_budget *budget =
         &sync->proof_budgets[sync_find_peer(sync, proving->peer)->is_outbound];
-    if (sync->chain->work_at == NULL || u256_is_zero(&sync->own.work) || sync->own.is_damaged)
+    if (sync->chain->work_at == nullptr || u256_is_zero(&sync->own.work) || sync->own.is_damaged)
         return true;
     uint32_t due = proving->is_better ? proving->known : proving->received + PROOF_COST;
     token_bucket_fill(&budget->skeletons, &proofs_allowed, now.mono);
@@ -220,7 +220,7 @@ static void finish(struct sync *sync, struct now now)
     peer->chain_changes = 0;
     // If no fetch has begun and the claim still counts as better, the next step would prove it
     // again. So it is delayed like a false one.
-    if (sync->fetching.proof == NULL && (!is_overtaken || sync->own.is_damaged))
+    if (sync->fetching.proof == nullptr && (!is_overtaken || sync->own.is_damaged))
         sync_claim_delay(sync, peer->number, now);
     else
         peer->retry_ms = 0;
@@ -307,7 +307,7 @@ static enum following follow(struct sync *sync, const struct peer_message *messa
             if (proving->links == 0)
                 proving->first_height = proving->state.tip.height;
             proving->links++;
-            if (sync->chain->work_at != NULL &&
+            if (sync->chain->work_at != nullptr &&
                 sync->chain->has_link(sync->chain->context, &proving->state.tip.id))
                 proving->known = proving->links;
             break;
@@ -337,7 +337,7 @@ static void continue_or_finish(struct sync *sync, bool is_short, struct now now)
     }
     proving->short_answers += is_short;
     sync_lead_compare_proof(sync, now);
-    bool is_flood = sync->chain->work_at == NULL && !proving->is_better &&
+    bool is_flood = sync->chain->work_at == nullptr && !proving->is_better &&
                     proving->links > LINKS_FREE + (uint64_t)LINKS_FACTOR * sync->own.height;
     if (is_flood || proving->short_answers > SHORT_ANSWERS_MAX)
         penalise(sync, is_flood ? PEER_FAULT_BAD_PROOF : PEER_FAULT_FALSE_CLAIM, now);
@@ -389,13 +389,13 @@ static bool start_proof(struct sync *sync, const struct hash256 *from, struct no
     proving->proof = chain->proof_new(chain->context, from);
     proving->from = *from;
     proving->state = (struct chain_proof_state){.tip.id = *from};
-    if (proving->proof != NULL)
+    if (proving->proof != nullptr)
         return true;
     // The link may have been pruned since the locator was sent. So the peer is penalised only if
     // this node is sure that it never had the link, which it cannot be while the read waits for the
     // disk.
     if (!chain->has_link(chain->context, from) &&
-        (chain->is_old_link == NULL || chain->is_old_link(chain->context, from) == FOUND_NO))
+        (chain->is_old_link == nullptr || chain->is_old_link(chain->context, from) == FOUND_NO))
         penalise(sync, PEER_FAULT_BAD_PROOF, now);
     else
         give_up(sync, now);
@@ -409,7 +409,7 @@ static void check_resumed(struct sync *sync, const struct hash256 *from)
     struct proving *proving = &sync->proving;
     if (proving->step == PROOF_RESUMES && !hash_equal(from, &proving->state.tip.id)) {
         sync->chain->proof_free(proving->proof);
-        proving->proof = NULL;
+        proving->proof = nullptr;
         proving->links = 0;
         proving->received = 0;
         proving->known = 0;
@@ -428,7 +428,7 @@ void sync_prove_links(struct sync *sync, const struct peer_message *message, str
     check_resumed(sync, &message->from);
     proving->received += (uint32_t)count;
     charge_proof(sync, now);
-    if (proving->proof == NULL && !start_proof(sync, &message->from, now))
+    if (proving->proof == nullptr && !start_proof(sync, &message->from, now))
         return;
     const struct hash256 *from = proving->links > 0 ? &proving->state.tip.id : &proving->from;
     if (!hash_equal(&message->from, from)) {
@@ -561,7 +561,7 @@ void sync_prove_step(struct sync *sync, struct now now)
             request_links(sync, now);
         return;
     }
-    if (sync->fetching.proof != NULL || !sync->is_compared)
+    if (sync->fetching.proof != nullptr || !sync->is_compared)
         return;
     const struct sync_peer *best = sync_claim_best(sync, now);
     bool has_claims = false;
@@ -570,8 +570,8 @@ void sync_prove_step(struct sync *sync, struct now now)
         has_claims = has_claims || sync->peers[i].has_claim;
         is_wanted = is_wanted || sync->peers[i].claims_more;
     }
-    if (best != NULL)
+    if (best != nullptr)
         begin(sync, best, now);
-    else if (has_claims && !is_wanted && proving->proof != NULL)
+    else if (has_claims && !is_wanted && proving->proof != nullptr)
         sync_prove_clear(sync);
 }

@@ -82,8 +82,8 @@ bool sync_request_send(struct sync *sync, struct sync_peer *peer, const struct r
         .ids = {(const uint8_t *)spec->ids, spec->ids_count * sizeof *spec->ids},
     };
     struct shared_bytes *bytes = peer_message_pack(&message);
-    bool is_sent = bytes != NULL && sync->events.send(sync->events.context, peer->number,
-                                                      TRANSPORT_LANE_SHARE, message.type, bytes);
+    bool is_sent = bytes != nullptr && sync->events.send(sync->events.context, peer->number,
+                                                         TRANSPORT_LANE_SHARE, message.type, bytes);
     shared_bytes_release(bytes);
     if (!is_sent) {
         peer->full_until = mono_after(now.mono, FULL_RETRY_MS);
@@ -181,12 +181,12 @@ uint64_t sync_hash_ahead(const struct sync *sync, enum peer_message_type type,
                          const struct bytes_view *item, uint64_t before)
 {
     const uint8_t *header = peer_item_header(type, item);
-    if (header == NULL || sync->chain->hash_ahead == NULL)
+    if (header == nullptr || sync->chain->hash_ahead == nullptr)
         return before;
     return sync->chain->hash_ahead(sync->chain->context, header);
 }
 
 bool sync_is_ready(const struct sync *sync, uint64_t hashes)
 {
-    return sync->chain->is_ready == NULL || sync->chain->is_ready(sync->chain->context, hashes);
+    return sync->chain->is_ready == nullptr || sync->chain->is_ready(sync->chain->context, hashes);
 }

@@ -138,7 +138,7 @@ struct refused_tip {
 };
 
 struct fetching {
-    struct chain_proof *proof; // NULL: nothing is being fetched
+    struct chain_proof *proof; // nullptr: nothing is being fetched
     struct chain_tip tip;
     uint32_t peer;                     // the peer that proved it
     bool is_far_ahead;                 // only a chain that is far ahead keeps minting stopped
@@ -316,7 +316,7 @@ bool sync_is_ready(const struct sync *sync, uint64_t hashes);
 
 // claim.c.
 //
-// The peer to ask for a proof now; NULL if there is none.
+// The peer to ask for a proof now; nullptr if there is none.
 const struct sync_peer *sync_claim_best(const struct sync *sync, struct now now);
 // Whether the peer claims more work, and its claim is due.
 bool sync_claim_is_candidate(const struct sync *sync, const struct sync_peer *peer, struct now now);
@@ -353,7 +353,7 @@ bool sync_fetch_begin(struct sync *sync, struct now now);
 // before each use of fetching.chain, which may have been freed.
 bool sync_fetch_lacks_links(struct sync *sync, struct now now);
 void sync_fetch_step(struct sync *sync, struct now now);
-// `message` is NULL if the request timed out, as in sync_lack_answer and sync_loose_answer.
+// `message` is nullptr if the request timed out, as in sync_lack_answer and sync_loose_answer.
 void sync_fetch_answer(struct sync *sync, struct sync_peer *peer,
                        const struct sync_request *request, const struct peer_message *message,
                        struct now now);
@@ -375,7 +375,7 @@ void sync_lack_forget_peer(struct sync *sync, uint32_t peer, struct now now);
 void sync_lack_list_link(struct sync *sync, struct link_lack wanted, struct now now);
 // Whether the first batch lacked the object at the last query.
 bool sync_lack_has(const struct sync *sync, enum missing_kind kind, const struct hash256 *id);
-// Of the objects that the first batch lacks, the one with most refusals; NULL if it lacks none.
+// Of the objects that the first batch lacks, the one with most refusals; nullptr if it lacks none.
 const struct lack *sync_lack_worst(const struct sync *sync);
 // Whether so many peers lack the object that no more are asked.
 bool sync_lack_is_hopeless(const struct sync *sync, const struct lack *lack);

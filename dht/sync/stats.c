@@ -20,7 +20,7 @@ void sync_progress_set(struct sync *sync, uint32_t done, uint32_t total, struct 
 static void estimate(const struct sync *sync, struct sync_stats *stats)
 {
     const struct progress *progress = &sync->progress;
-    bool is_fetching = sync->fetching.proof != NULL;
+    bool is_fetching = sync->fetching.proof != nullptr;
     bool is_proving = sync->proving.peer != 0;
     stats->is_behind = (sync->phase != SYNC_ALONE && sync->phase != SYNC_DONE) ||
                        (sync->lead.has_majority && (sync->lead.is_proven || is_fetching));
@@ -46,10 +46,10 @@ void sync_stats(const struct sync *sync, struct sync_stats *stats)
     *stats = sync->stats;
     stats->phase = sync->phase;
     estimate(sync, stats);
-    stats->target_height = fetching->proof != NULL ? fetching->tip.height : 0;
+    stats->target_height = fetching->proof != nullptr ? fetching->tip.height : 0;
     stats->proven_height = stats->target_height;
     stats->fetched_height = fetching->fetched_height;
-    if (fetching->proof == NULL && proving->peer != 0) {
+    if (fetching->proof == nullptr && proving->peer != 0) {
         stats->target_height = proving->claim.height;
         stats->proven_height = proving->links > 0 ? proving->state.tip.height : 0;
     }

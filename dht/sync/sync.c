@@ -99,7 +99,7 @@ struct sync *sync_new(const struct sync_config *config)
 
 void sync_free(struct sync *sync)
 {
-    if (sync == NULL)
+    if (sync == nullptr)
         return;
     sync_prove_clear(sync);
     sync_fetch_clear(sync);
@@ -113,7 +113,7 @@ struct sync_peer *sync_find_peer(struct sync *sync, uint32_t number)
         if (sync->peers[i].number == number)
             return &sync->peers[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 unsigned sync_slot(const struct sync *sync, const struct sync_peer *peer)
@@ -123,7 +123,7 @@ unsigned sync_slot(const struct sync *sync, const struct sync_peer *peer)
 
 void sync_blame(struct sync *sync, uint32_t peer, enum peer_fault fault, struct now now)
 {
-    if (sync_find_peer(sync, peer) != NULL)
+    if (sync_find_peer(sync, peer) != nullptr)
         sync->events.fault(sync->events.context, peer, fault, now);
 }
 
@@ -140,8 +140,8 @@ unsigned sync_peer_rank(const struct sync_peer *peer)
 bool sync_peer_has_checked(struct sync *sync, uint32_t number, uint32_t height)
 {
     const struct sync_peer *peer = sync_find_peer(sync, number);
-    return peer != NULL && (peer->claim.oldest == 1 ||
-                            (uint64_t)height + sync->chain->checked_links >= peer->claim.height);
+    return peer != nullptr && (peer->claim.oldest == 1 ||
+                               (uint64_t)height + sync->chain->checked_links >= peer->claim.height);
 }
 
 static void compare_claims(struct sync *sync, struct now now)
@@ -179,7 +179,7 @@ static bool is_any_checked(const struct sync *sync)
 // has passed the own height while no other claim could be checked.
 static bool has_caught_up(struct sync *sync, struct now now)
 {
-    if (!sync->is_compared || sync->fetching.proof != NULL) {
+    if (!sync->is_compared || sync->fetching.proof != nullptr) {
         sync->claims_until = MONO_NEVER;
         return false;
     }
@@ -201,7 +201,7 @@ static enum sync_phase phase_now(struct sync *sync, struct now now)
     sync->was_done = sync->was_done || has_caught_up(sync, now);
     if (sync->was_done && !sync->lead.stops_minting)
         return SYNC_DONE;
-    if (sync->fetching.proof != NULL)
+    if (sync->fetching.proof != nullptr)
         return SYNC_FETCHING;
     return sync->proving.peer != 0 ? SYNC_PROVING : SYNC_COMPARING;
 }
@@ -225,8 +225,9 @@ static struct mono_time deadline(const struct sync *sync, struct now now)
     return earliest.ms <= now.mono.ms ? mono_after(now.mono, 1) : earliest;
 }
 
-// Passes the answer to the part that sent the request. `message` is NULL after a time-out. Proofs
-// and turns for loose shares can end while their request is open; its answer is then dropped.
+// Passes the answer to the part that sent the request. `message` is nullptr after a time-out.
+// Proofs and turns for loose shares can end while their request is open; its answer is then
+// dropped.
 static void end_request(struct sync *sync, struct sync_peer *peer,
                         const struct sync_request *request, const struct peer_message *message,
                         struct now now)
@@ -236,7 +237,7 @@ static void end_request(struct sync *sync, struct sync_peer *peer,
     case FOR_PROOF_HEADERS:
         if (request->number != sync->proving.request)
             return;
-        if (message == NULL)
+        if (message == nullptr)
             sync_prove_pause(sync, now);
         else if (request->purpose == FOR_PROOF_LINKS)
             sync_prove_links(sync, message, now);
@@ -268,7 +269,7 @@ static void step(struct sync *sync, struct now now)
         struct sync_peer *peer = &sync->peers[i];
         struct sync_request request;
         while (sync_request_next_overdue(sync, peer, now, &request))
-            end_request(sync, peer, &request, NULL, now);
+            end_request(sync, peer, &request, nullptr, now);
     }
     if (sync->peers_count > 0) {
         sync_fetch_step(sync, now);
@@ -315,14 +316,14 @@ bool sync_peer_opened(struct sync *sync, uint32_t number, struct now now)
 void sync_peer_set_outbound(struct sync *sync, uint32_t number)
 {
     struct sync_peer *peer = sync_find_peer(sync, number);
-    if (peer != NULL)
+    if (peer != nullptr)
         peer->is_outbound = true;
 }
 
 void sync_peer_closed(struct sync *sync, uint32_t number, struct now now)
 {
     struct sync_peer *peer = sync_find_peer(sync, number);
-    if (peer == NULL)
+    if (peer == nullptr)
         return;
     if (sync->proving.peer == number)
         sync_prove_pause(sync, now);
@@ -344,7 +345,7 @@ void sync_receive(struct sync *sync, uint32_t number, const struct peer_message 
                   struct now now)
 {
     struct sync_peer *peer = sync_find_peer(sync, number);
-    if (peer == NULL)
+    if (peer == nullptr)
         return;
     sync->chain->tip(sync->chain->context, &sync->own);
     if (message->type == PEER_HELLO) {

@@ -49,7 +49,8 @@ struct sync_events {
                  enum peer_message_type type, struct shared_bytes *bytes);
     void (*fault)(void *context, uint32_t peer, enum peer_fault fault, struct now now);
     void (*phase_changed)(void *context, enum sync_phase phase, struct now now);
-    // Writes the numbers of the peers that have a vote, and returns how many. NULL: all have one.
+    // Writes the numbers of the peers that have a vote, and returns how many. nullptr: all have
+    // one.
     size_t (*voters)(void *context, uint32_t peers[SYNC_PEERS_MAX], struct now now);
 };
 

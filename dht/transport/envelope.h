@@ -28,7 +28,7 @@ bool envelope_read_bytes(struct reader *reader, const uint8_t **data, size_t *si
 
 // Callback for msgpack_packer_init. Writes to a struct buffer, whose `failed` reports overflow.
 int envelope_append(void *buffer, const char *data, size_t size);
-// Packs the bytes as bin; data may be NULL if size is 0.
+// Packs the bytes as bin; data may be nullptr if size is 0.
 void envelope_pack_bytes(struct msgpack_packer *packer, const void *data, size_t size);
 
 #endif

@@ -83,8 +83,8 @@ bool frame_seal(struct frame_cipher *cipher, uint8_t type, const struct frame_pa
     if (payload->body_size > 0)
         memcpy(plain + 1 + payload->head_size, payload->body, payload->body_size);
     noise_nonce(cipher->count, nonce);
-    crypto_aead_chacha20poly1305_ietf_encrypt(plain, NULL, plain, size + 1, NULL, 0, NULL, nonce,
-                                              cipher->key);
+    crypto_aead_chacha20poly1305_ietf_encrypt(plain, nullptr, plain, size + 1, nullptr, 0, nullptr,
+                                              nonce, cipher->key);
     out->size += size + FRAME_OVERHEAD;
     advance(cipher);
     return true;
@@ -105,9 +105,9 @@ bool frame_open(struct frame_cipher *cipher, const uint8_t *sealed, size_t paylo
     uint8_t nonce[12];
     assert(payload_size <= FRAME_PAYLOAD_MAX && !frame_cipher_is_used_up(cipher));
     noise_nonce(cipher->count, nonce);
-    if (crypto_aead_chacha20poly1305_ietf_decrypt(plain, NULL, NULL, sealed,
-                                                  payload_size + 1 + FRAME_TAG_SIZE, NULL, 0, nonce,
-                                                  cipher->key) != 0)
+    if (crypto_aead_chacha20poly1305_ietf_decrypt(plain, nullptr, nullptr, sealed,
+                                                  payload_size + 1 + FRAME_TAG_SIZE, nullptr, 0,
+                                                  nonce, cipher->key) != 0)
         return false;
     advance(cipher);
     return true;

@@ -68,13 +68,13 @@ static struct neighbourhood *find_neighbourhood(struct half_open *table, struct 
         if (table->neighbourhoods[i].group.value == group.value)
             return &table->neighbourhoods[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 static void enter_neighbourhood(struct half_open *table, struct neighbourhood *neighbourhood,
                                 struct address_group group)
 {
-    if (neighbourhood == NULL) {
+    if (neighbourhood == nullptr) {
         assert(table->neighbourhoods_count < HALF_OPEN_MAX); // each has at least one handshake
         neighbourhood = &table->neighbourhoods[table->neighbourhoods_count++];
         *neighbourhood = (struct neighbourhood){.group = group};
@@ -107,7 +107,7 @@ enum half_open_verdict half_open_enter(struct half_open *table, const struct ip 
     struct neighbourhood *neighbourhood = find_neighbourhood(table, near);
     if (table->count >= HALF_OPEN_MAX)
         return HALF_OPEN_FULL;
-    if (neighbourhood != NULL && neighbourhood->count >= HALF_OPEN_GROUP_MAX)
+    if (neighbourhood != nullptr && neighbourhood->count >= HALF_OPEN_GROUP_MAX)
         return HALF_OPEN_GROUP_FULL;
 
     struct address_group group = address_group_host(address);
@@ -129,7 +129,7 @@ enum half_open_verdict half_open_enter(struct half_open *table, const struct ip 
 void half_open_leave(struct half_open *table, const struct ip *address)
 {
     struct neighbourhood *neighbourhood = find_neighbourhood(table, address_group_near(address));
-    assert(neighbourhood != NULL);
+    assert(neighbourhood != nullptr);
     if (--neighbourhood->count == 0)
         *neighbourhood = table->neighbourhoods[--table->neighbourhoods_count];
     table->count--;

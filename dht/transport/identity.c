@@ -39,7 +39,7 @@ static void hash_labelled(const char *label, const struct sign_key *key, uint64_
     write_bytes(&buffer, key->bytes, sizeof key->bytes);
     write_u64(&buffer, pow_nonce);
     assert(!buffer.failed);
-    crypto_generichash(out->bytes, sizeof out->bytes, buffer.data, buffer.size, NULL, 0);
+    crypto_generichash(out->bytes, sizeof out->bytes, buffer.data, buffer.size, nullptr, 0);
 }
 
 void node_id_of(const struct sign_key *key, uint64_t pow_nonce, struct node_id *id)
@@ -103,7 +103,7 @@ void membership_clear(struct membership *membership)
 static void checksum(const void *data, uint8_t out[CHECKSUM_SIZE])
 {
     uint8_t hash[32];
-    crypto_generichash(hash, sizeof hash, data, SUMMED_SIZE, NULL, 0);
+    crypto_generichash(hash, sizeof hash, data, SUMMED_SIZE, nullptr, 0);
     memcpy(out, hash, CHECKSUM_SIZE);
     sodium_memzero(hash, sizeof hash);
 }
@@ -175,7 +175,7 @@ void identity_sign(const struct identity *identity, const char *label, const voi
 {
     uint8_t joined[IDENTITY_SIGNED_MAX];
     size_t joined_size = join(label, message, size, joined);
-    crypto_sign_detached(signature, NULL, joined, joined_size, identity->sign_secret);
+    crypto_sign_detached(signature, nullptr, joined, joined_size, identity->sign_secret);
 }
 
 bool signature_is_valid(const struct sign_key *key, const char *label, const void *message,

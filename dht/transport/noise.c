@@ -20,7 +20,7 @@ static void hmac(const uint8_t key[NOISE_HASH_SIZE], const void *data, size_t si
         memset(block, round == 0 ? 0x36 : 0x5c, sizeof block);
         for (size_t i = 0; i < NOISE_HASH_SIZE; i++)
             block[i] ^= key[i];
-        crypto_generichash_init(&state, NULL, 0, NOISE_HASH_SIZE);
+        crypto_generichash_init(&state, nullptr, 0, NOISE_HASH_SIZE);
         crypto_generichash_update(&state, block, sizeof block);
         crypto_generichash_update(&state, round == 0 ? data : inner,
                                   round == 0 ? size : sizeof inner);
@@ -61,7 +61,7 @@ void noise_nonce(uint64_t counter, uint8_t nonce[12])
 static void mix_hash(struct noise_handshake *handshake, const void *data, size_t size)
 {
     crypto_generichash_state state;
-    crypto_generichash_init(&state, NULL, 0, NOISE_HASH_SIZE);
+    crypto_generichash_init(&state, nullptr, 0, NOISE_HASH_SIZE);
     crypto_generichash_update(&state, handshake->hash, NOISE_HASH_SIZE);
     crypto_generichash_update(&state, data, size);
     crypto_generichash_final(&state, handshake->hash, NOISE_HASH_SIZE);
@@ -101,8 +101,9 @@ static void seal_and_hash(struct noise_handshake *handshake, const void *plain, 
 {
     uint8_t nonce[12];
     noise_nonce(handshake->cipher.nonce++, nonce);
-    crypto_aead_chacha20poly1305_ietf_encrypt(out, NULL, plain, size, handshake->hash,
-                                              NOISE_HASH_SIZE, NULL, nonce, handshake->cipher.key);
+    crypto_aead_chacha20poly1305_ietf_encrypt(out, nullptr, plain, size, handshake->hash,
+                                              NOISE_HASH_SIZE, nullptr, nonce,
+                                              handshake->cipher.key);
     mix_hash(handshake, out, size + NOISE_TAG_SIZE);
 }
 
@@ -112,8 +113,8 @@ static bool open_and_hash(struct noise_handshake *handshake, const uint8_t *seal
 {
     uint8_t nonce[12];
     noise_nonce(handshake->cipher.nonce++, nonce);
-    if (crypto_aead_chacha20poly1305_ietf_decrypt(plain, NULL, NULL, sealed, size, handshake->hash,
-                                                  NOISE_HASH_SIZE, nonce,
+    if (crypto_aead_chacha20poly1305_ietf_decrypt(plain, nullptr, nullptr, sealed, size,
+                                                  handshake->hash, NOISE_HASH_SIZE, nonce,
                                                   handshake->cipher.key) != 0)
         return false;
     mix_hash(handshake, sealed, size);
@@ -122,12 +123,12 @@ static bool open_and_hash(struct noise_handshake *handshake, const uint8_t *seal
 
 void noise_init(struct noise_handshake *handshake, const struct noise_config *config)
 {
-    const char *name = config->psk == NULL ? "Noise_XK_25519_ChaChaPoly_BLAKE2b"
-                                           : "Noise_XKpsk0_25519_ChaChaPoly_BLAKE2b";
+    const char *name = config->psk == nullptr ? "Noise_XK_25519_ChaChaPoly_BLAKE2b"
+                                              : "Noise_XKpsk0_25519_ChaChaPoly_BLAKE2b";
     memset(handshake, 0, sizeof *handshake);
     handshake->role = config->role;
-    handshake->has_psk = config->psk != NULL;
-    if (config->psk != NULL)
+    handshake->has_psk = config->psk != nullptr;
+    if (config->psk != nullptr)
         memcpy(handshake->psk, config->psk, NOISE_KEY_SIZE);
     memcpy(handshake->static_secret, config->static_secret, NOISE_KEY_SIZE);
     memcpy(handshake->ephemeral_secret, config->ephemeral_secret, NOISE_KEY_SIZE);
@@ -284,8 +285,8 @@ void noise_rekey(uint8_t key[NOISE_KEY_SIZE])
     uint8_t nonce[12];
     uint8_t sealed[NOISE_KEY_SIZE + NOISE_TAG_SIZE];
     noise_nonce(UINT64_MAX, nonce);
-    crypto_aead_chacha20poly1305_ietf_encrypt(sealed, NULL, zeros, sizeof zeros, NULL, 0, NULL,
-                                              nonce, key);
+    crypto_aead_chacha20poly1305_ietf_encrypt(sealed, nullptr, zeros, sizeof zeros, nullptr, 0,
+                                              nullptr, nonce, key);
     memcpy(key, sealed, NOISE_KEY_SIZE);
     sodium_memzero(sealed, sizeof sealed);
 }

@@ -29,7 +29,7 @@ struct noise_config {
     enum noise_role role;
     const void *prologue;
     size_t prologue_size;
-    const uint8_t *psk;              // NOISE_KEY_SIZE bytes, or NULL for XK without psk
+    const uint8_t *psk;              // NOISE_KEY_SIZE bytes, or nullptr for XK without psk
     const uint8_t *static_secret;    // our static secret key
     const uint8_t *static_key;       // its public key
     const uint8_t *ephemeral_secret; // fresh for each handshake

@@ -10,7 +10,7 @@
 #define LEAST_MEMORY 64
 
 // Returns the next `size` bytes in one piece without consuming them: directly from the input if
-// complete, else collected in transport->in. NULL if there are fewer, which are then stored.
+// complete, else collected in transport->in. nullptr if there are fewer, which are then stored.
 static const uint8_t *gather(struct transport *transport, struct bytes_view *input, size_t size)
 {
     if (transport->in.size == 0 && input->size >= size)
@@ -22,7 +22,7 @@ static const uint8_t *gather(struct transport *transport, struct bytes_view *inp
         input->data += moved;
         input->size -= moved;
     }
-    return transport->in.size >= size ? transport->in.data : NULL;
+    return transport->in.size >= size ? transport->in.data : nullptr;
 }
 
 static void use_up(struct transport *transport, struct bytes_view *input, size_t size)
@@ -50,7 +50,7 @@ static void report_open(struct transport *transport, const struct node_record *r
     sodium_memzero(&keys, sizeof keys);
     sodium_memzero(lengths, sizeof lengths);
     memory_free_secret(transport->handshake, sizeof *transport->handshake);
-    transport->handshake = NULL;
+    transport->handshake = nullptr;
     // The first ping measures the round-trip time. For the initiator, its answer also proves that
     // the responder accepted the handshake.
     transport->owes_ping = true;
@@ -98,7 +98,7 @@ static bool receive_handshake(struct transport *transport, struct bytes_view *in
     // An initiator never waits for message 1 or 3. Early data from the responder is not Noise.
     assert(number < NOISE_MESSAGES && !noise_is_our_turn(noise));
     const uint8_t *message = gather(transport, input, sizes[number]);
-    if (message == NULL)
+    if (message == nullptr)
         return false;
     uint8_t payload[RECORD_PAYLOAD_SIZE];
     size_t size;
@@ -107,11 +107,11 @@ static bool receive_handshake(struct transport *transport, struct bytes_view *in
         transport_fail(transport,
                        number == 0 ? TRANSPORT_CLOSE_STRANGER : TRANSPORT_CLOSE_HANDSHAKE_FAILED);
     else if (number == 0)
-        transport_write_handshake(transport, NULL, 0);
+        transport_write_handshake(transport, nullptr, 0);
     else if (number == 1)
         transport_write_handshake(transport, transport->handshake->payload, RECORD_PAYLOAD_SIZE);
     if (number == 1 && !transport_is_closed(transport))
-        report_open(transport, NULL, now);
+        report_open(transport, nullptr, now);
     if (number == 2 && !transport_is_closed(transport) &&
         check_initiator(transport, payload, &record, now))
         report_open(transport, &record, now);
@@ -230,7 +230,7 @@ static bool receive_frame(struct transport *transport, struct bytes_view *input,
         return false;
     }
     const uint8_t *frame = gather(transport, input, FRAME_LENGTH_SIZE);
-    if (frame == NULL)
+    if (frame == nullptr)
         return false;
     size_t size = frame_peek_length(&transport->receiver, frame);
     if (size > FRAME_PAYLOAD_MAX) {
@@ -238,7 +238,7 @@ static bool receive_frame(struct transport *transport, struct bytes_view *input,
         return false;
     }
     frame = gather(transport, input, size + FRAME_OVERHEAD);
-    if (frame == NULL)
+    if (frame == nullptr)
         return false;
     // Decrypt in place if the frame was collected; the caller's input must not be changed.
     uint8_t *plain = transport->in.size > 0 ? transport->in.data + FRAME_LENGTH_SIZE : room;
@@ -260,8 +260,8 @@ void transport_receive(struct transport *transport, const void *data, size_t siz
     if (goes_on)
         transport->bytes_received += size;
     while (goes_on && !transport_is_closed(transport))
-        goes_on = transport->handshake != NULL ? receive_handshake(transport, &input, now)
-                                               : receive_frame(transport, &input, now);
+        goes_on = transport->handshake != nullptr ? receive_handshake(transport, &input, now)
+                                                  : receive_frame(transport, &input, now);
     transport->is_receiving = false;
     // An idle connection keeps no frame buffer.
     if (transport_is_closed(transport) || transport->in.size == 0)

@@ -58,7 +58,7 @@ struct transport {
     bool owes_pong;
     bool owes_ping;
     bool awaits_pong;
-    struct transport_handshake *handshake; // NULL after the handshake
+    struct transport_handshake *handshake; // nullptr after the handshake
     const struct transport_events *events;
     void *context;
     uint64_t bytes_received;

@@ -19,14 +19,14 @@ static_assert(NONCE_SIZE + PLAIN_SIZE + crypto_aead_xchacha20poly1305_ietf_ABYTE
                   STREAM_KNOCK_ANSWER_SIZE,
               "as the header says");
 
-// `shared` is NULL for the pool key.
+// `shared` is nullptr for the pool key.
 static void derive(const struct membership *membership, const uint8_t ephemeral[KEY_SIZE],
                    const uint8_t *shared, uint8_t key[KEY_SIZE])
 {
     crypto_generichash_state state;
     pool_hash_begin(&state, "shoal stream knock", membership);
     crypto_generichash_update(&state, ephemeral, KEY_SIZE);
-    if (shared != NULL)
+    if (shared != nullptr)
         crypto_generichash_update(&state, shared, KEY_SIZE);
     crypto_generichash_final(&state, key, KEY_SIZE);
     sodium_memzero(&state, sizeof state);
@@ -76,7 +76,7 @@ void stream_knock_init(struct stream_knock *knock, const struct membership *memb
     env_random_bytes(env, knock->secret, sizeof knock->secret);
     crypto_scalarmult_base(knock->bytes, knock->secret);
     if (!membership->is_private || !knows_key(knock))
-        derive(membership, knock->bytes, NULL, knock->key);
+        derive(membership, knock->bytes, nullptr, knock->key);
     else if (!derive_seed_key(membership, knock->bytes, knock->secret, seed_key->bytes, knock->key))
         env_random_bytes(env, knock->key, sizeof knock->key); // no node has such a key
     make_tag(knock->key, knock->bytes + KEY_SIZE);
@@ -130,8 +130,8 @@ enum stream_knock_result stream_knock_receive(struct stream_knock *knock,
     knock->received += data.size;
     if (knock->received < sizeof knock->answer)
         return STREAM_KNOCK_WAITING;
-    if (crypto_aead_xchacha20poly1305_ietf_decrypt(plain, NULL, NULL, plain,
-                                                   sizeof knock->answer - NONCE_SIZE, NULL, 0,
+    if (crypto_aead_xchacha20poly1305_ietf_decrypt(plain, nullptr, nullptr, plain,
+                                                   sizeof knock->answer - NONCE_SIZE, nullptr, 0,
                                                    knock->answer, knock->key) != 0 ||
         !read_records(plain, answer) || !is_proven(knock, membership, plain, &answer->seed.dht_key))
         return STREAM_KNOCK_INVALID;
@@ -144,7 +144,7 @@ enum stream_knock_result stream_knock_receive(struct stream_knock *knock,
 bool stream_knock_open(const uint8_t bytes[STREAM_KNOCK_SIZE], const struct identity *own,
                        const struct membership *membership, struct stream_knock_keys *keys)
 {
-    derive(membership, bytes, NULL, keys->sealing);
+    derive(membership, bytes, nullptr, keys->sealing);
     bool is_knock = has_tag(bytes, keys->sealing);
     if ((is_knock || membership->is_private) &&
         derive_seed_key(membership, bytes, own->dht_secret, bytes, keys->proving)) {
@@ -166,7 +166,7 @@ void stream_knock_answer(struct stream_knock_keys *keys, struct bytes_view recor
     memset(plain, 0, STREAM_KNOCK_RECORDS_SIZE);
     memcpy(plain, records.data, records.size);
     make_proof(keys->proving, plain, plain + STREAM_KNOCK_RECORDS_SIZE);
-    crypto_aead_xchacha20poly1305_ietf_encrypt(plain, NULL, plain, PLAIN_SIZE, NULL, 0, NULL, out,
-                                               keys->sealing);
+    crypto_aead_xchacha20poly1305_ietf_encrypt(plain, nullptr, plain, PLAIN_SIZE, nullptr, 0,
+                                               nullptr, out, keys->sealing);
     sodium_memzero(keys, sizeof *keys);
 }

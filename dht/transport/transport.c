@@ -34,7 +34,7 @@ const char *transport_close_text(enum transport_close reason)
 
 struct shared_bytes *shared_bytes_new(const void *data, size_t size)
 {
-    struct shared_bytes *bytes = memory_resize(NULL, 1, sizeof *bytes + size);
+    struct shared_bytes *bytes = memory_resize(nullptr, 1, sizeof *bytes + size);
     bytes->references_count = 1;
     bytes->size = size;
     if (size > 0)
@@ -50,7 +50,7 @@ struct shared_bytes *shared_bytes_hold(struct shared_bytes *bytes)
 
 void shared_bytes_release(struct shared_bytes *bytes)
 {
-    if (bytes == NULL)
+    if (bytes == nullptr)
         return;
     assert(bytes->references_count > 0);
     if (--bytes->references_count == 0)
@@ -80,7 +80,7 @@ struct send_message {
 
 struct queued_message {
     struct queued_message *next;
-    struct shared_bytes *shared; // NULL: the bytes follow this struct
+    struct shared_bytes *shared; // nullptr: the bytes follow this struct
     size_t size;
     uint8_t type;
     uint8_t data[];
@@ -105,9 +105,9 @@ static void remove_first(struct send_queue *queue, enum transport_lane number)
     struct queued_message *message = lane->first;
     lane->first = message->next;
     lane->sent = 0;
-    if (lane->first == NULL)
-        lane->last = NULL;
-    queue->bytes -= cost_of(number, message->size, message->shared != NULL);
+    if (lane->first == nullptr)
+        lane->last = nullptr;
+    queue->bytes -= cost_of(number, message->size, message->shared != nullptr);
     queue->messages_count--;
     shared_bytes_release(message->shared);
     free(message);
@@ -128,19 +128,19 @@ static bool queue_message(struct transport *transport, enum transport_lane lane,
     struct send_queue *queue = &transport->queue;
     assert((unsigned)lane < TRANSPORT_LANES_COUNT && message->type >= TRANSPORT_TYPE_MIN &&
            message->size <= TRANSPORT_MESSAGE_MAX);
-    size_t copied = message->shared == NULL ? message->size : 0;
-    size_t cost = cost_of(lane, message->size, message->shared != NULL);
+    size_t copied = message->shared == nullptr ? message->size : 0;
+    size_t cost = cost_of(lane, message->size, message->shared != nullptr);
     if (transport_is_closed(transport) || !has_room(queue, lane, cost))
         return false;
-    struct queued_message *queued = memory_resize(NULL, 1, sizeof *queued + copied);
-    queued->next = NULL;
-    queued->shared = message->shared == NULL ? NULL : shared_bytes_hold(message->shared);
+    struct queued_message *queued = memory_resize(nullptr, 1, sizeof *queued + copied);
+    queued->next = nullptr;
+    queued->shared = message->shared == nullptr ? nullptr : shared_bytes_hold(message->shared);
     queued->size = message->size;
     queued->type = message->type;
     if (copied > 0)
         memcpy(queued->data, message->data, copied);
     struct send_lane *to = &queue->lanes[lane];
-    if (to->last == NULL)
+    if (to->last == nullptr)
         to->first = queued;
     else
         to->last->next = queued;
@@ -173,10 +173,10 @@ static bool next_frame(const struct send_queue *queue, struct send_frame *frame)
 {
     for (unsigned i = 0; i < TRANSPORT_LANES_COUNT; i++) {
         const struct send_lane *lane = &queue->lanes[i];
-        if (lane->first == NULL)
+        if (lane->first == nullptr)
             continue;
         const struct shared_bytes *shared = lane->first->shared;
-        const uint8_t *data = shared == NULL ? lane->first->data : shared->data;
+        const uint8_t *data = shared == nullptr ? lane->first->data : shared->data;
         frame->lane = (enum transport_lane)i;
         frame->type = lane->first->type;
         frame->payload = (struct frame_payload){
@@ -194,12 +194,12 @@ static bool next_frame(const struct send_queue *queue, struct send_frame *frame)
 static void drop_memory(struct transport *transport)
 {
     memory_free_secret(transport->handshake, sizeof *transport->handshake);
-    transport->handshake = NULL;
+    transport->handshake = nullptr;
     frame_cipher_clear(&transport->sender);
     frame_cipher_clear(&transport->receiver);
     buffer_clear(&transport->pending);
     for (size_t i = 0; i < TRANSPORT_LANES_COUNT; i++) {
-        while (transport->queue.lanes[i].first != NULL)
+        while (transport->queue.lanes[i].first != nullptr)
             remove_first(&transport->queue, (enum transport_lane)i);
         buffer_clear(&transport->assemblies[i].bytes);
     }
@@ -237,14 +237,14 @@ static void begin_noise(struct transport *transport, const struct transport_conf
     memcpy(prologue + sizeof PROLOGUE - 1, config->membership->pool_id.bytes, 32);
     env_random_bytes(config->env, ephemeral_secret, sizeof ephemeral_secret);
     const struct noise_config noise = {
-        .role = config->peer != NULL ? NOISE_INITIATOR : NOISE_RESPONDER,
+        .role = config->peer != nullptr ? NOISE_INITIATOR : NOISE_RESPONDER,
         .prologue = prologue,
         .prologue_size = sizeof prologue,
-        .psk = config->membership->is_private ? config->membership->secret : NULL,
+        .psk = config->membership->is_private ? config->membership->secret : nullptr,
         .static_secret = config->identity->transport_secret,
         .static_key = config->identity->transport_key.bytes,
         .ephemeral_secret = ephemeral_secret,
-        .remote_static = config->peer != NULL ? config->peer->bytes : NULL,
+        .remote_static = config->peer != nullptr ? config->peer->bytes : nullptr,
     };
     noise_init(&transport->handshake->noise, &noise);
     sodium_memzero(ephemeral_secret, sizeof ephemeral_secret);
@@ -272,20 +272,20 @@ struct transport *transport_new(const struct transport_config *config, struct no
     transport->queue.bytes_max =
         config->queue_bytes_max == 0 ? TRANSPORT_QUEUE_BYTES : config->queue_bytes_max;
     begin_noise(transport, config);
-    if (config->peer == NULL)
+    if (config->peer == nullptr)
         return transport;
     assert(config->record_size < RECORD_PAYLOAD_SIZE); // so that its size fits into a byte
     transport->peer = *config->peer;
     transport->has_peer = true;
     transport->handshake->payload[0] = (uint8_t)config->record_size;
     memcpy(transport->handshake->payload + 1, config->record, config->record_size);
-    transport_write_handshake(transport, NULL, 0);
+    transport_write_handshake(transport, nullptr, 0);
     return transport;
 }
 
 void transport_free(struct transport *transport)
 {
-    if (transport == NULL)
+    if (transport == nullptr)
         return;
     assert(!transport->is_receiving);
     drop_memory(transport);
@@ -350,8 +350,8 @@ bool transport_has_output(const struct transport *transport)
 {
     return !transport_is_closed(transport) &&
            (transport->pending.size > 0 ||
-            (transport->handshake == NULL && (transport->owes_ping || transport->owes_pong ||
-                                              transport->queue.messages_count > 0)));
+            (transport->handshake == nullptr && (transport->owes_ping || transport->owes_pong ||
+                                                 transport->queue.messages_count > 0)));
 }
 
 bool transport_awaits_pong(const struct transport *transport)
@@ -377,7 +377,7 @@ static void owe_ping(struct transport *transport, struct now now)
 
 void transport_tick(struct transport *transport, struct now now)
 {
-    if (!transport_is_closed(transport) && transport->handshake != NULL &&
+    if (!transport_is_closed(transport) && transport->handshake != nullptr &&
         now.mono.ms >= mono_after(transport->started, TRANSPORT_HANDSHAKE_MS).ms)
         transport_fail(transport, TRANSPORT_CLOSE_HANDSHAKE_TIMEOUT);
     if (transport_is_open(transport) && transport_awaits_pong(transport) &&
@@ -401,7 +401,7 @@ struct mono_time transport_next_deadline(const struct transport *transport)
 {
     if (transport_is_closed(transport))
         return transport->is_reported ? MONO_NEVER : (struct mono_time){INT64_MIN};
-    if (transport->handshake != NULL)
+    if (transport->handshake != nullptr)
         return mono_after(transport->started, TRANSPORT_HANDSHAKE_MS);
     struct mono_time ping = mono_after(transport->ping_due, TRANSPORT_PING_MS);
     return transport_awaits_pong(transport) ? mono_min(ping, silence_deadline(transport)) : ping;
@@ -440,12 +440,12 @@ void transport_close(struct transport *transport)
 
 bool transport_is_open(const struct transport *transport)
 {
-    return !transport_is_closed(transport) && transport->handshake == NULL;
+    return !transport_is_closed(transport) && transport->handshake == nullptr;
 }
 
 const struct transport_key *transport_peer(const struct transport *transport)
 {
-    return transport->has_peer ? &transport->peer : NULL;
+    return transport->has_peer ? &transport->peer : nullptr;
 }
 
 uint64_t transport_bytes_received(const struct transport *transport)
@@ -480,7 +480,7 @@ struct transport_stats transport_stats(const struct transport *transport)
                   transport->queue.bytes,
         .round_trip_ms = transport_round_trip_ms(transport),
     };
-    if (transport->handshake != NULL)
+    if (transport->handshake != nullptr)
         stats.memory += sizeof *transport->handshake;
     for (size_t i = 0; i < TRANSPORT_LANES_COUNT; i++)
         stats.memory += transport->assemblies[i].bytes.capacity;

@@ -79,8 +79,8 @@ struct transport_announcement {
 // handler may send and close, but not free.
 struct transport_events {
     // The handshake is done. The responder gets the initiator's verified record, which names the
-    // proven transport key; the initiator gets NULL. The initiator's event comes when message 3 is
-    // sent: only the first received frame proves that the responder accepted it.
+    // proven transport key; the initiator gets nullptr. The initiator's event comes when message 3
+    // is sent: only the first received frame proves that the responder accepted it.
     void (*opened)(void *context, const struct node_record *record, struct now now);
     void (*received)(void *context, uint8_t type, const uint8_t *data, size_t size, struct now now);
     // Whether to accept a message of more than FRAME_PAYLOAD_MAX bytes. False closes the
@@ -94,7 +94,7 @@ struct transport_config {
     const struct env *env; // borrowed, like the next two; all must outlive the connection
     const struct membership *membership;
     const struct identity *identity;
-    const struct transport_key *peer; // the peer we dial; NULL for an inbound connection
+    const struct transport_key *peer; // the peer we dial; nullptr for an inbound connection
     const uint8_t *record;            // our signed record; only for the initiator; copied
     size_t record_size;
     size_t queue_bytes_max;                // 0: TRANSPORT_QUEUE_BYTES
@@ -115,7 +115,7 @@ struct shared_bytes {
 // Copies the data. The caller gets one reference.
 struct shared_bytes *shared_bytes_new(const void *data, size_t size);
 struct shared_bytes *shared_bytes_hold(struct shared_bytes *bytes);
-// Releases one reference; the last one frees the bytes. NULL is allowed.
+// Releases one reference; the last one frees the bytes. nullptr is allowed.
 void shared_bytes_release(struct shared_bytes *bytes);
 
 struct transport *transport_new(const struct transport_config *config, struct now now);
@@ -152,7 +152,7 @@ size_t transport_arriving_memory(const struct transport *transport, enum transpo
 void transport_close(struct transport *transport);
 
 bool transport_is_open(const struct transport *transport); // handshake done and not closed
-// The peer's transport key. NULL for the responder until the handshake is done.
+// The peer's transport key. nullptr for the responder until the handshake is done.
 const struct transport_key *transport_peer(const struct transport *transport);
 
 struct transport_stats {

@@ -41,7 +41,7 @@ void buffer_clear(struct buffer *buffer)
 {
     if (!buffer->is_fixed) {
         free(buffer->data);
-        buffer->data = NULL;
+        buffer->data = nullptr;
         buffer->capacity = 0;
     }
     buffer_reset(buffer);

@@ -25,10 +25,10 @@ struct reader {
     bool failed;
 };
 
-// `data` may be NULL if size is 0.
+// `data` may be nullptr if size is 0.
 static inline struct reader reader_init(const void *data, size_t size)
 {
-    assert(data != NULL || size == 0);
+    assert(data != nullptr || size == 0);
     return (struct reader){.at = (const uint8_t *)data, .left = size};
 }
 
@@ -39,14 +39,14 @@ static inline bool reader_has(struct reader *reader, size_t size)
     return !reader->failed;
 }
 
-// A view into the source; NULL on failure. Do not dereference a view of size 0: it may be NULL as
-// well.
+// A view into the source; nullptr on failure. Do not dereference a view of size 0: it may be
+// nullptr as well.
 static inline const uint8_t *read_view(struct reader *reader, size_t size)
 {
     if (!reader_has(reader, size))
-        return NULL;
+        return nullptr;
     const uint8_t *view = reader->at;
-    if (size > 0) // `at` may be NULL for an empty source
+    if (size > 0) // `at` may be nullptr for an empty source
         reader->at += size;
     reader->left -= size;
     return view;

@@ -11,7 +11,7 @@ struct log;
 struct env {
     void (*random)(void *context, void *out, size_t size);
     void *context;
-    struct log *log; // never NULL; log_new_silent() for tests
+    struct log *log; // never nullptr; log_new_silent() for tests
 };
 
 void env_random_bytes(const struct env *env, void *out, size_t size);

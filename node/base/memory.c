@@ -9,7 +9,7 @@
 
 static void *check(void *memory, size_t count, size_t size)
 {
-    if (memory == NULL) {
+    if (memory == nullptr) {
         fprintf(stderr, "out of memory: cannot allocate %zu elements of %zu bytes\n", count, size);
         abort();
     }
@@ -18,7 +18,7 @@ static void *check(void *memory, size_t count, size_t size)
 
 void *memory_new(size_t count, size_t size)
 {
-    size_t count_min = count > 0 ? count : 1; // calloc may return NULL for size 0
+    size_t count_min = count > 0 ? count : 1; // calloc may return nullptr for size 0
     return check(calloc(count_min, size), count, size);
 }
 
@@ -32,7 +32,7 @@ void *memory_copy(const void *data, size_t size)
 
 void memory_free_secret(void *memory, size_t size)
 {
-    if (memory != NULL)
+    if (memory != nullptr)
         explicit_bzero(memory, size);
     free(memory);
 }
@@ -40,7 +40,7 @@ void memory_free_secret(void *memory, size_t size)
 void *memory_resize(void *array, size_t count, size_t size)
 {
     size_t bytes;
-    void *resized = ckd_mul(&bytes, count > 0 ? count : 1, size) ? NULL : realloc(array, bytes);
+    void *resized = ckd_mul(&bytes, count > 0 ? count : 1, size) ? nullptr : realloc(array, bytes);
     return check(resized, count, size);
 }
 

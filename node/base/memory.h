@@ -1,5 +1,5 @@
 // Memory allocation. The program ends with a message if memory runs out, so no caller checks for
-// NULL: a node that went on after a failed allocation could lose shares. The service manager
+// nullptr: a node that went on after a failed allocation could lose shares. The service manager
 // restarts it from its stored state. Sizes that come from outside are checked against limits first.
 #ifndef SHOAL_NODE_BASE_MEMORY_H
 #define SHOAL_NODE_BASE_MEMORY_H
@@ -10,7 +10,7 @@
 [[gnu::alloc_size(1, 2)]] void *memory_new(size_t count, size_t size);
 [[gnu::alloc_size(2)]] void *memory_copy(const void *data, size_t size);
 // Frees memory that has held a password or a key, after it has overwritten `size` bytes with zeros.
-// Accepts NULL.
+// Accepts nullptr.
 void memory_free_secret(void *memory, size_t size);
 // Changes the size of an array to `count` elements; new ones are not zeroed.
 [[gnu::alloc_size(2, 3)]] void *memory_resize(void *array, size_t count, size_t size);

@@ -10,12 +10,13 @@
 #define SHORTAGE_OF_FILE_SYSTEM                                                                    \
     "the file system lacks memory maps or socket files: use a local disk"
 
-// The cause and its remedy; NULL if this value of errno is no lack of descriptors or memory.
+// The cause and its remedy; nullptr if this value of errno is no lack of descriptors or memory.
 static inline const char *shortage_text(int code)
 {
     if (code == EMFILE || code == ENFILE)
         return "too many open files: raise shoal's limit (ulimit -n, LimitNOFILE=)";
-    return code == ENOMEM ? "out of memory: free some, or raise shoal's limit (ulimit -v)" : NULL;
+    return code == ENOMEM ? "out of memory: free some, or raise shoal's limit (ulimit -v)"
+                          : nullptr;
 }
 
 // Like shortage_text, after a call that maps a file or creates a socket file.

@@ -10,7 +10,7 @@ static_assert(sizeof(digits) == BASE, "digits includes 0, which represents no ch
 
 static bool is_name_character(char c)
 {
-    return c != '\0' && strchr(digits, c) != NULL;
+    return c != '\0' && strchr(digits, c) != nullptr;
 }
 
 bool team_from_text(const char *text, size_t size, struct team *team)

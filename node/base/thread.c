@@ -10,8 +10,8 @@ bool thread_start(pthread_t *thread, void *(*run)(void *), void *context)
     for (size_t i = 0; i < sizeof(faults) / sizeof(faults[0]); i++)
         sigdelset(&blocked, faults[i]);
     pthread_sigmask(SIG_SETMASK, &blocked, &before);
-    bool is_started = pthread_create(thread, NULL, run, context) == 0;
-    pthread_sigmask(SIG_SETMASK, &before, NULL);
+    bool is_started = pthread_create(thread, nullptr, run, context) == 0;
+    pthread_sigmask(SIG_SETMASK, &before, nullptr);
     return is_started;
 }
 

@@ -32,7 +32,7 @@ void book_clock_follow(struct book_clock *clock, int64_t block_s, struct now now
 
 struct now book_clock_now(const struct book_clock *clock, struct now now)
 {
-    if (clock != NULL && clock->is_confirmed &&
+    if (clock != nullptr && clock->is_confirmed &&
         llabs(now.wall.ms - now.mono.ms - clock->offset_ms) > STEP_MS)
         now.wall.ms = now.mono.ms + clock->offset_ms;
     return now;
@@ -40,13 +40,13 @@ struct now book_clock_now(const struct book_clock *clock, struct now now)
 
 bool book_clock_is_confirmed(const struct book_clock *clock)
 {
-    return clock == NULL || clock->is_confirmed;
+    return clock == nullptr || clock->is_confirmed;
 }
 
 struct wall_time book_clock_reached(const struct book_clock *clock, struct now now)
 {
     struct wall_time time = book_clock_now(clock, now).wall;
-    if (clock == NULL)
+    if (clock == nullptr)
         return time;
     int64_t limit_ms = clock->block_at.ms + (clock->is_confirmed ? BLOCK_OFF_MS : 0);
     return time.ms < limit_ms ? time : (struct wall_time){limit_ms};

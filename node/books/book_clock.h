@@ -12,7 +12,7 @@
 
 #include "node/base/time.h"
 
-// Starts zeroed. The read-only functions accept NULL, which stands for a correct clock.
+// Starts zeroed. The read-only functions accept nullptr, which stands for a correct clock.
 struct book_clock {
     bool is_confirmed;
     int64_t offset_ms;         // wall time minus monotonic time, once it is confirmed

@@ -28,7 +28,7 @@ static bool refuse(const char *records, struct error *error)
 bool books_open_standings(struct books *books, struct error *error)
 {
     books->standings = standings_new(books->env, books->sharechain, books->store);
-    if (books->standings == NULL)
+    if (books->standings == nullptr)
         return refuse("the standings", error);
     standings_follow(books->standings, false);
     return true;
@@ -47,11 +47,11 @@ bool books_open(struct books *books, struct error *error)
         .addresses_max = ADDRESSES_MAX,
         .workers_max = WORKERS_MAX,
         .loads_mined_scripts =
-            chain_has_old_form(books->pool->chain) || books->pool->aux_chain != NULL,
+            chain_has_old_form(books->pool->chain) || books->pool->aux_chain != nullptr,
     };
     books->opened = now_of(books);
     books->miner_book = miner_book_new(&options, now_of(books));
-    if (books->miner_book == NULL)
+    if (books->miner_book == nullptr)
         return refuse("the statistics of miners", error);
     books->work_days = miner_book_days(books->miner_book);
     books->credited_days = credited_days_new(books->store, books->standings, books->miner_book);
@@ -63,14 +63,14 @@ bool books_open(struct books *books, struct error *error)
         own_breakdowns_new(books->env, books->sharechain, books->store, books->miner_book);
     efficiency_open(&books->efficiency, books->store, now_of(books));
     // The timer only wakes the loop. books_follow does the work at the end of the turn.
-    books->timer = net_timer_new(books->loop, NULL, NULL);
+    books->timer = net_timer_new(books->loop, nullptr, nullptr);
     return work_restored_renew(books->store, books->work_days, now_of(books)) ||
            refuse("the work of miners", error);
 }
 
 void books_close(struct books *books)
 {
-    if (books->miner_book != NULL) {
+    if (books->miner_book != nullptr) {
         miner_book_free(books->miner_book, now_of(books));
         efficiency_save(&books->efficiency, now_of(books));
     }
@@ -85,7 +85,7 @@ void books_close(struct books *books)
 
 bool books_save(struct books *books, size_t *done)
 {
-    if (done == NULL)
+    if (done == nullptr)
         miner_book_save(books->miner_book, now_of(books));
     else if (!miner_book_save_some(books->miner_book, done, now_of(books)))
         return false;
@@ -119,7 +119,7 @@ static void note_share(struct books *books, const struct stratum_checked_share *
 static void note_login(struct books *books, const struct stratum_session_view *miner)
 {
     miner_book_connected(books->miner_book, miner, now_of(books));
-    if (!miner->is_guest && miner->aux_payout != NULL)
+    if (!miner->is_guest && miner->aux_payout != nullptr)
         ledger_add_pair(books->ledger, &(struct payee){.aux = *miner->aux_payout});
 }
 
@@ -127,7 +127,7 @@ void books_apply(struct books *books, const struct event *event)
 {
     if (event->kind == EVENT_SHARE)
         note_share(books, event->share);
-    else if (event->kind == EVENT_GRAIN && books->ledger != NULL)
+    else if (event->kind == EVENT_GRAIN && books->ledger != nullptr)
         note_grain(books, event->grain);
     else if (event->kind == EVENT_MINER_UP)
         note_login(books, event->miner);
@@ -143,7 +143,7 @@ static void follow_efficiency(struct books *books, struct now now)
     const struct header_node *best = header_chain_best(sharechain_headers(books->sharechain));
     const uint32_t spacings_s[COINS_COUNT] = {
         [COIN_OWN] = chain_block_spacing(pool->chain, best->pace, best->height + 1),
-        [COIN_AUX] = pool->aux_chain == NULL ? 0 : pool->aux_chain->params.spacing};
+        [COIN_AUX] = pool->aux_chain == nullptr ? 0 : pool->aux_chain->params.spacing};
     efficiency_follow(&books->efficiency, spacings_s, now);
 }
 

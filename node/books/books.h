@@ -48,8 +48,8 @@ bool books_open(struct books *books, struct error *error);
 // Saves and frees the books that are open.
 void books_close(struct books *books);
 // Puts into the store the records that the books otherwise save only at intervals. With a counter,
-// each call saves a part, as miner_book_save_some does, and the last one returns true. With NULL,
-// one call saves everything.
+// each call saves a part, as miner_book_save_some does, and the last one returns true. With
+// nullptr, one call saves everything.
 bool books_save(struct books *books, size_t *done);
 
 void books_apply(struct books *books, const struct event *event);
@@ -57,7 +57,7 @@ void books_apply(struct books *books, const struct event *event);
 // The state of mining, as input for books_follow.
 struct books_tips {
     bool is_behind;                   // the node catches up with its pool
-    const struct block_template *aux; // auxiliary template of the jobs; NULL: none
+    const struct block_template *aux; // auxiliary template of the jobs; nullptr: none
     int64_t block_s;                  // Unix time of the daemon's newest block; 0: unknown
 };
 // At the end of a turn of the loop: each book takes one short step.

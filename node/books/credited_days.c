@@ -40,7 +40,7 @@ struct credited_days *credited_days_new(struct store *store, const struct standi
 
 void credited_days_free(struct credited_days *days)
 {
-    if (days != NULL)
+    if (days != nullptr)
         free(days->due);
     free(days);
 }

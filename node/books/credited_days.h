@@ -13,7 +13,7 @@ struct credited_days;
 // All three are borrowed.
 struct credited_days *credited_days_new(struct store *store, const struct standings *standings,
                                         const struct miner_book *miners);
-void credited_days_free(struct credited_days *days); // NULL is allowed
+void credited_days_free(struct credited_days *days); // nullptr is allowed
 // Takes one short step of copying and of removing old days. Call it regularly.
 void credited_days_follow(struct credited_days *days, struct now now);
 // *credited is zero unless the result is FOUND_YES.

@@ -193,7 +193,7 @@ void efficiency_add_outage(struct efficiency_book *book, int64_t jump_ms, struct
 void efficiency_save(struct efficiency_book *book, struct now now)
 {
     book->save_at = mono_after(now.mono, SAVE_MS);
-    for (enum coin coin = COIN_OWN; coin < COINS_COUNT && book->store != NULL; coin++) {
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT && book->store != nullptr; coin++) {
         if (!book->coins[coin].is_changed)
             continue;
         const uint8_t key = (uint8_t)coin;

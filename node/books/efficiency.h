@@ -84,7 +84,7 @@ struct efficiency_figures efficiency_figures(const struct efficiency_tally *tall
 
 struct efficiency_book {
     struct efficiency_tally coins[COINS_COUNT];
-    struct store *store; // borrowed; NULL until it is opened
+    struct store *store; // borrowed; nullptr until it is opened
     struct mono_time followed_at, save_at;
     struct wall_time saved_at; // of the records that were loaded
 };

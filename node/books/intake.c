@@ -57,7 +57,7 @@ bool intake_open(struct intake *intake, struct error *error)
 static void merge_records(const struct intake *intake, struct pool_merge *merge,
                           const struct pool_kept *kept)
 {
-    if (intake->merge_others != NULL)
+    if (intake->merge_others != nullptr)
         intake->merge_others(merge);
     miners_merge(merge, intake->env, !kept->has_rules);
     pool_merge_plain_kinds(merge);
@@ -71,19 +71,19 @@ static void merge_records(const struct intake *intake, struct pool_merge *merge,
         pool_merge_kind(merge, RECORD_TAKEN);
 }
 
-// Returns why records are left behind; NULL: none are.
+// Returns why records are left behind; nullptr: none are.
 static const char *take(const struct intake *intake, struct pool_merge *merge,
                         const struct pool_kept *kept)
 {
-    if (kept->store == NULL) // in a live upgrade, intake_forget can follow intake_open
+    if (kept->store == nullptr) // in a live upgrade, intake_forget can follow intake_open
         return error_is_set(&kept->error) ? kept->error.text : "it is taken in at the next start";
     if (kept->has_pool) {
         merge_records(intake, merge, kept);
-        return merge->result == POOL_MERGE_OK ? NULL : pool_merge_result_text(merge->result);
+        return merge->result == POOL_MERGE_OK ? nullptr : pool_merge_result_text(merge->result);
     }
     switch (record_any(kept->store, RECORD_PAYMENT, RECORD_NO_KEY)) {
     case FOUND_NO:
-        return NULL;
+        return nullptr;
     case FOUND_YES:
         return "its pool is unknown: join that pool once";
     case FOUND_LATER:
@@ -95,7 +95,7 @@ static const char *take(const struct intake *intake, struct pool_merge *merge,
 static void log_result(const struct intake *intake, const struct pool_kept *kept,
                        const char *failure)
 {
-    if (failure != NULL)
+    if (failure != nullptr)
         log_event(intake->log, LOG_ERROR, "store", "payments of an earlier pool not taken in",
                   LOG_TEXT("file", kept->name), LOG_TEXT("reason", failure));
     else if (kept->has_lost)
@@ -121,12 +121,12 @@ static void take_in(struct intake *intake, struct pool_kept *kept, struct pool_m
     merge->result = POOL_MERGE_OK;
     const char *failure = take(intake, merge, kept);
     (void)store_close(kept->store);
-    kept->store = NULL;
+    kept->store = nullptr;
     log_result(intake, kept, failure);
     intake->has_met_damage |= kept->has_lost;
     if (kept->has_lost)
         earlier_gaps_add(intake->store, intake->pool, kept, GAP_DAMAGED, now_s);
-    if (failure == NULL)
+    if (failure == nullptr)
         record_put(intake->store, RECORD_TAKEN, stamp_of(kept, stamp), RECORD_NO_KEY);
     store_flush(intake->store);
 }
@@ -188,6 +188,6 @@ void intake_close(struct intake *intake)
     for (size_t i = 0; i < intake->kept_count; i++)
         (void)store_close(intake->kept[i].store);
     free(intake->kept);
-    intake->kept = NULL;
+    intake->kept = nullptr;
     intake->kept_count = 0;
 }

@@ -21,7 +21,7 @@ struct intake {
     const struct pool *pool;
     struct store *store;
     bool is_live;                                   // the process takes over from a running one
-    void (*merge_others)(struct pool_merge *merge); // imports for higher layers; may be NULL
+    void (*merge_others)(struct pool_merge *merge); // imports for higher layers; may be nullptr
     // State
     struct pool_kept *kept;
     size_t kept_count;

@@ -58,12 +58,12 @@ static void end_round(struct breakdown_round *round)
     free(round->blocks);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
         free(round->own[coin].items);
-    *round = (struct breakdown_round){.blocks = NULL};
+    *round = (struct breakdown_round){.blocks = nullptr};
 }
 
 void own_breakdowns_free(struct own_breakdowns *book)
 {
-    if (book == NULL)
+    if (book == nullptr)
         return;
     end_round(&book->round);
     hash_set_clear(&book->listed);
@@ -84,7 +84,7 @@ static void sort_scripts(struct script_list *list)
 static bool has_script(const struct script_list *list, const struct script *script)
 {
     return list->count > 0 && bsearch(script, list->items, list->count, sizeof(*script),
-                                      payments_compare_scripts) != NULL;
+                                      payments_compare_scripts) != nullptr;
 }
 
 static void add_miner(void *list, const struct miner_view *miner)
@@ -136,7 +136,7 @@ static bool read_pairs(struct own_breakdowns *book)
     for (size_t reads = 0; reads < PAIRS_AT_ONCE && round->paired < payouts->count; reads++) {
         struct payments_scripts page;
         if (payments_read_aux_scripts(book->store, &payouts->items[round->paired],
-                                      round->after.size > 0 ? &round->after : NULL,
+                                      round->after.size > 0 ? &round->after : nullptr,
                                       &page) == FOUND_LATER)
             return false;
         for (size_t i = 0; i < page.count; i++)

@@ -11,7 +11,7 @@ struct own_breakdowns;
 // The arguments are borrowed.
 struct own_breakdowns *own_breakdowns_new(const struct env *env, const struct sharechain *chain,
                                           struct store *store, const struct miner_book *miners);
-void own_breakdowns_free(struct own_breakdowns *book); // NULL is allowed
+void own_breakdowns_free(struct own_breakdowns *book); // nullptr is allowed
 // Takes one short step. Call it at every turn of the event loop; it is cheap if there is nothing
 // new. True if the next call should follow soon.
 bool own_breakdowns_follow(struct own_breakdowns *book, const struct ledger *ledger,

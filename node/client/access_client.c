@@ -14,7 +14,7 @@
 #define TOKENS_MAX       65536
 
 struct access_client {
-    struct node_client *node; // NULL: no node runs; the other members are then used
+    struct node_client *node; // nullptr: no node runs; the other members are then used
     struct net_loop *loop;
     struct env env;
     struct log *log;
@@ -40,13 +40,13 @@ static bool open_files(struct access_client *client, const char *data, struct er
             data, (unsigned)status.st_uid);
     client->loop = net_loop_new();
     client->log = log_new_silent();
-    if (client->loop == NULL)
+    if (client->loop == nullptr)
         error_set(error, "cannot start the event loop: %s", strerror(errno));
     else if (!net_env_init(&client->env, client->log))
         error_set(error, "no random numbers from the system");
     else
         client->access = access_open(data, &client->env, error);
-    return client->access != NULL;
+    return client->access != nullptr;
 }
 
 struct access_client *access_client_open(const char *data, struct error *error)
@@ -55,15 +55,15 @@ struct access_client *access_client_open(const char *data, struct error *error)
     client->request = buffer_init(REQUEST_SIZE_MAX);
     client->answer = buffer_init(DOCUMENT_SIZE_MAX);
     client->node = node_client_open(data, error);
-    if (client->node != NULL || open_files(client, data, error))
+    if (client->node != nullptr || open_files(client, data, error))
         return client;
     access_client_close(client);
-    return NULL;
+    return nullptr;
 }
 
 void access_client_close(struct access_client *client)
 {
-    if (client == NULL)
+    if (client == nullptr)
         return;
     node_client_close(client->node);
     access_close(client->access);
@@ -76,11 +76,11 @@ void access_client_close(struct access_client *client)
 
 struct json_writer *access_client_request(struct access_client *client, const char *command)
 {
-    if (client->node != NULL)
+    if (client->node != nullptr)
         return node_client_request(client->node, command);
     buffer_reset(&client->request);
     client->writer = json_writer_init(&client->request);
-    json_begin_object(&client->writer, NULL);
+    json_begin_object(&client->writer, nullptr);
     json_write_text(&client->writer, "command", command);
     return &client->writer;
 }
@@ -96,20 +96,20 @@ static void on_answered(struct access_task *task)
 
 struct json *access_client_answer(struct access_client *client, struct error *error)
 {
-    if (client->node != NULL)
+    if (client->node != nullptr)
         return node_client_answer(client->node, error);
     json_end_object(&client->writer);
     if (client->request.failed) {
         error_set(error, "the request is too long");
-        return NULL;
+        return nullptr;
     }
     struct json *request =
         json_parse((const char *)client->request.data, client->request.size, TOKENS_MAX);
     struct access_call *call = access_call_read(json_root(request), net_loop_now(client->loop));
     json_free(request);
-    if (call == NULL) {
+    if (call == nullptr) {
         error_set(error, "this command needs a running node");
-        return NULL;
+        return nullptr;
     }
     secret_clear(&client->answer);
     call->task.caller = (struct access_caller){.answer = on_answered, .context = client};

@@ -8,9 +8,9 @@
 
 struct access_client;
 
-// NULL with an error: no node runs, and its files are not accessible.
+// nullptr with an error: no node runs, and its files are not accessible.
 struct access_client *access_client_open(const char *data, struct error *error);
-void access_client_close(struct access_client *client); // accepts NULL
+void access_client_close(struct access_client *client); // accepts nullptr
 
 // As node_client_request and node_client_answer.
 struct json_writer *access_client_request(struct access_client *client, const char *command);

@@ -122,15 +122,15 @@ const struct chain_params *address_known_coin(size_t i)
         {.cashaddr_prefix = "simpleledger", .secret_version = 0x80, .title = "Simple Ledger token"},
     };
     size_t row = 0;
-    for (; chain_params_row(row) != NULL; row++) {
+    for (; chain_params_row(row) != nullptr; row++) {
         if (i-- == 0)
             return chain_params_row(row);
     }
-    for (row = 0; aux_chain_row(row) != NULL; row++) {
+    for (row = 0; aux_chain_row(row) != nullptr; row++) {
         if (i-- == 0)
             return &aux_chain_row(row)->params;
     }
-    return i < sizeof(others) / sizeof(others[0]) ? &others[i] : NULL;
+    return i < sizeof(others) / sizeof(others[0]) ? &others[i] : nullptr;
 }
 
 // Witness programs (BIP 141, 350, 341). Only those with a defined meaning are paid.
@@ -162,7 +162,7 @@ static enum address_result decode_witness(const struct bech32 *bech32, struct sc
 static bool has_known_prefix(const char *text, size_t size)
 {
     const struct chain_params *row;
-    for (size_t i = 0; (row = chain_params_row(i)) != NULL; i++) {
+    for (size_t i = 0; (row = chain_params_row(i)) != nullptr; i++) {
         if (!chain_has_segwit(row))
             continue;
         size_t prefix_size = strlen(row->bech32_prefix);
@@ -196,12 +196,12 @@ static enum address_result decode_base58(const struct chain_params *params, cons
 // A valid checksum takes precedence over the prefix, because people add prefixes by hand.
 static const struct chain_params *find_cashaddr_coin(const char *text, size_t size)
 {
-    const struct chain_params *coin, *named = NULL;
+    const struct chain_params *coin, *named = nullptr;
     struct cashaddr cashaddr;
     size_t begin = cashaddr_prefix_size(text, size);
-    for (size_t i = 0; (coin = address_known_coin(i)) != NULL; i++) {
+    for (size_t i = 0; (coin = address_known_coin(i)) != nullptr; i++) {
         const char *prefix = coin->cashaddr_prefix;
-        if (prefix == NULL)
+        if (prefix == nullptr)
             continue;
         if (cashaddr_decode(prefix, text + begin, size - begin, &cashaddr) == CASHADDR_OK)
             return coin;
@@ -215,16 +215,17 @@ const struct chain_params *address_find_coin(const char *text, size_t size)
     const struct chain_params *coin = find_cashaddr_coin(text, size);
     struct bech32 bech32;
     struct script script;
-    if (coin != NULL)
+    if (coin != nullptr)
         return coin;
     bool is_bech32 = bech32_decode(text, size, &bech32) == BECH32_OK;
-    for (size_t i = 0; (coin = address_known_coin(i)) != NULL; i++) {
+    for (size_t i = 0; (coin = address_known_coin(i)) != nullptr; i++) {
         if (is_bech32 && chain_has_segwit(coin) && strcmp(bech32.prefix, coin->bech32_prefix) == 0)
             return coin;
-        if (coin->cashaddr_prefix == NULL && decode_base58(coin, text, size, &script) == ADDRESS_OK)
+        if (coin->cashaddr_prefix == nullptr &&
+            decode_base58(coin, text, size, &script) == ADDRESS_OK)
             return coin;
     }
-    return NULL;
+    return nullptr;
 }
 
 static enum address_result decode_cash_payload(const struct cashaddr *cashaddr,
@@ -261,7 +262,8 @@ static enum address_result decode_cash(const struct chain_params *params, const 
         return old_style;
     if (has_known_prefix(text, size))
         return ADDRESS_SEGWIT;
-    if (find_cashaddr_coin(text, size) != NULL || bech32_decode(text, size, &bech32) == BECH32_OK)
+    if (find_cashaddr_coin(text, size) != nullptr ||
+        bech32_decode(text, size, &bech32) == BECH32_OK)
         return ADDRESS_OTHER_CHAIN;
     return result_of_cashaddr(result);
 }
@@ -272,7 +274,7 @@ enum address_result address_decode(const struct chain_params *params, const char
     *script = (struct script){};
     if (size == 0)
         return ADDRESS_EMPTY;
-    if (params->cashaddr_prefix != NULL)
+    if (params->cashaddr_prefix != nullptr)
         return decode_cash(params, text, size, script);
     if (size >= ADDRESS_SIZE_MAX)
         return ADDRESS_BAD_LENGTH;
@@ -292,7 +294,7 @@ enum address_result address_decode(const struct chain_params *params, const char
         return result;
     if (has_known_prefix(text, size))
         return result_of_bech32(bech32_result);
-    if (find_cashaddr_coin(text, size) != NULL)
+    if (find_cashaddr_coin(text, size) != nullptr)
         return ADDRESS_OTHER_CHAIN;
     return cashaddr_has_shape(text, size) ? ADDRESS_BAD_CHECKSUM : result;
 }
@@ -319,7 +321,7 @@ static void encode_base58(uint8_t version, const uint8_t *hash, char *out)
 static void encode_hash(const struct chain_params *params, bool is_script, const uint8_t *hash,
                         char *out)
 {
-    if (params->cashaddr_prefix == NULL) {
+    if (params->cashaddr_prefix == nullptr) {
         encode_base58(is_script ? params->p2sh_versions[0] : params->p2pkh_version, hash, out);
         return;
     }

@@ -40,10 +40,10 @@ bool address_is_old_form(const struct chain_params *params, const char *text, si
 bool address_encode(const struct chain_params *params, const struct script *script, char *out);
 
 // The coins whose addresses and keys are recognised: all chains, the auxiliary ones, and some coins
-// of which only the title and the forms of addresses are known. NULL after the last one.
+// of which only the title and the forms of addresses are known. nullptr after the last one.
 const struct chain_params *address_known_coin(size_t i);
 // The first known coin of which this is an address, by its checksum or else by the prefix of a
-// CashAddr. NULL if there is none.
+// CashAddr. nullptr if there is none.
 const struct chain_params *address_find_coin(const char *text, size_t size);
 
 #endif

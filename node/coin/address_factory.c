@@ -37,7 +37,7 @@ static bool is_factory_word(const char *word, size_t size)
 {
     const struct chain_params *coin;
     struct script script;
-    for (size_t i = 0; (coin = address_known_coin(i)) != NULL; i++) {
+    for (size_t i = 0; (coin = address_known_coin(i)) != nullptr; i++) {
         if (address_decode(coin, word, size, &script) == ADDRESS_OK)
             return address_factory_matches(&script);
     }
@@ -48,7 +48,7 @@ bool address_factory_is_in(const char *text)
 {
     // Mixed case is invalid, but another pool may accept it.
     for (size_t i = 0; i < ADDRESSES_COUNT; i++) {
-        if (strcasestr(text, addresses[i].text) != NULL)
+        if (strcasestr(text, addresses[i].text) != nullptr)
             return true;
     }
     while (*text != '\0') {

@@ -53,15 +53,15 @@ static size_t scheme_size(const struct chain_params *params, const char *text, s
         return 0;
     const char *remainder = text + word + 1;
     size_t remainder_size = size - word - 1;
-    for (size_t i = 0; (coin = address_known_coin(i)) != NULL; i++) {
-        if (coin->cashaddr_prefix != NULL &&
+    for (size_t i = 0; (coin = address_known_coin(i)) != nullptr; i++) {
+        if (coin->cashaddr_prefix != nullptr &&
             cashaddr_has_prefix(coin->cashaddr_prefix, text, word + 1))
             return 0;
-        const char *scheme = (params != NULL ? params : coin)->uri_scheme;
-        is_own |= scheme != NULL && strlen(scheme) == word && begins_with(text, size, scheme);
+        const char *scheme = (params != nullptr ? params : coin)->uri_scheme;
+        is_own |= scheme != nullptr && strlen(scheme) == word && begins_with(text, size, scheme);
     }
     if (begins_with(remainder, remainder_size, "//"))
-        return is_own || params == NULL || begins_with(text, size, "stratum") ? word + 3 : 0;
+        return is_own || params == nullptr || begins_with(text, size, "stratum") ? word + 3 : 0;
     return is_own && !cashaddr_has_shape(remainder, word_size(remainder, remainder_size)) ? word + 1
                                                                                           : 0;
 }
@@ -82,7 +82,7 @@ static bool is_wrapping(uint32_t code)
 {
     bool is_quote = (code >= 0x2018 && code <= 0x201f) || code == 0xab || code == 0xbb;
     return is_quote || utf8_is_blank(code) || utf8_is_hidden(code) ||
-           (code < 0x80 && strchr("\"'`<>()[]{}", (int)code) != NULL);
+           (code < 0x80 && strchr("\"'`<>()[]{}", (int)code) != nullptr);
 }
 
 static size_t skip_wrapping(const char *text, size_t size)
@@ -166,11 +166,11 @@ const char *address_typed_worker(const char *text, const struct address_typed *t
 {
     const char *query = text + typed->query, *name = strcasestr(query, "name=");
     if (typed->query == 0)
-        return typed->separator != 0 ? text + typed->remainder : NULL;
+        return typed->separator != 0 ? text + typed->remainder : nullptr;
     bool is_payment = begins_with(query, SIZE_MAX, "amount=") ||
                       begins_with(query, SIZE_MAX, "label=") ||
                       begins_with(query, SIZE_MAX, "message=");
-    return name != NULL ? name + strlen("name=") : is_payment ? NULL : query;
+    return name != nullptr ? name + strlen("name=") : is_payment ? nullptr : query;
 }
 
 bool address_typed_is_secret(const char *text, size_t size)
@@ -188,7 +188,7 @@ bool address_typed_is_secret(const char *text, size_t size)
     if (base58check_decode(text, size, payload, 1 + KEY_SIZE) != BASE58_OK &&
         base58check_decode(text, size, payload, 1 + KEY_SIZE + 1) != BASE58_OK)
         return false;
-    for (size_t i = 0; (coin = address_known_coin(i)) != NULL; i++) {
+    for (size_t i = 0; (coin = address_known_coin(i)) != nullptr; i++) {
         if (coin->secret_version == payload[0])
             return true;
     }
@@ -213,14 +213,14 @@ static const char *reason_of_kind(const char *text, size_t size)
         {"0x", "this is an address of Ethereum or a similar coin"},
     };
     if (size < SHORTEST_ADDRESS)
-        return NULL;
+        return nullptr;
     if (size > ADDRESS_LONG && (memcmp(text + 1, "pub", 3) == 0 || memcmp(text + 1, "tub", 3) == 0))
         return "this is an extended public key: use an address of that wallet";
     for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
         if (begins_with(text, size, kinds[i].prefix))
             return kinds[i].reason;
     }
-    return NULL;
+    return nullptr;
 }
 
 // True if the address is well-formed, but made for another coin than this one.
@@ -236,13 +236,13 @@ static void explain_foreign(const struct chain_params *params, struct text_span 
     const struct chain_params *coin = address_find_coin(address.at, address.size);
     if (coin == params)
         write_format(out, "the only valid prefix is %s:, written once", params->cashaddr_prefix);
-    else if (coin == NULL)
+    else if (coin == nullptr)
         write_text(out, "this is an address of another coin");
-    else if (coin->title == NULL)
+    else if (coin->title == nullptr)
         write_text(out, "this is an address of a test network");
     else
         write_format(out, "this is %s %s address",
-                     strchr("aeiouAEIOU", coin->title[0]) != NULL ? "an" : "a", coin->title);
+                     strchr("aeiouAEIOU", coin->title[0]) != nullptr ? "an" : "a", coin->title);
     if (result == ADDRESS_SEGWIT)
         write_text(out, ", and segwit coins can never be spent on this chain");
 }
@@ -277,7 +277,7 @@ static void explain_character(const struct chain_params *params, struct text_spa
         }
     }
     write_text(out,
-               params->cashaddr_prefix != NULL || is_segwit(params, address)
+               params->cashaddr_prefix != nullptr || is_segwit(params, address)
                    ? "the address contains a 1, b, i or o, which are not valid there: copy it again"
                    : "the address contains a 0, O, I or l, which are not valid: copy it again");
 }
@@ -287,27 +287,27 @@ static struct text_span without_prefix(const struct chain_params *params,
                                        const struct address_typed *typed)
 {
     const char *prefix = params->cashaddr_prefix;
-    bool has_prefix = prefix != NULL && cashaddr_has_prefix(prefix, typed->text, typed->size);
+    bool has_prefix = prefix != nullptr && cashaddr_has_prefix(prefix, typed->text, typed->size);
     size_t begin = has_prefix ? strlen(prefix) + 1 : 0;
     return (struct text_span){typed->text + begin, typed->size - begin};
 }
 
-// The reason if a colon has cut a valid address, or follows one; else NULL.
+// The reason if a colon has cut a valid address, or follows one; else nullptr.
 static const char *reason_of_colon(const struct chain_params *params,
                                    const struct address_typed *typed)
 {
     struct script script;
     const char *prefix = params->cashaddr_prefix;
-    if (prefix != NULL && strcasecmp(typed->text, prefix) == 0)
+    if (prefix != nullptr && strcasecmp(typed->text, prefix) == 0)
         return "this is only the prefix: if the device cuts at the colon, leave the prefix out";
     for (size_t i = 0; i < typed->size; i++) {
         if (typed->text[i] == ':' && address_decode(params, typed->text, i, &script) == ADDRESS_OK)
             return "a colon follows the address: write a dot before a worker name";
     }
-    return NULL;
+    return nullptr;
 }
 
-// The reason for a text that is no address of a known coin; NULL if it may be a damaged one.
+// The reason for a text that is no address of a known coin; nullptr if it may be a damaged one.
 static const char *reason_of_other_text(const struct chain_params *params, const char *text,
                                         const struct address_typed *typed)
 {
@@ -315,11 +315,11 @@ static const char *reason_of_other_text(const struct chain_params *params, const
     const char *of_colon = reason_of_colon(params, typed);
     if (address_typed_is_secret(typed->text, typed->size))
         return "this is a private key: keep it secret and move the coins of its address";
-    if (of_colon != NULL)
+    if (of_colon != nullptr)
         return of_colon;
     if (address.size < typed->size)
-        return address.size < SHORTEST_ADDRESS ? address_result_text(ADDRESS_BAD_LENGTH) : NULL;
-    if (typed->separator == '@' && strchr(text + typed->remainder, '.') != NULL &&
+        return address.size < SHORTEST_ADDRESS ? address_result_text(ADDRESS_BAD_LENGTH) : nullptr;
+    if (typed->separator == '@' && strchr(text + typed->remainder, '.') != nullptr &&
         !cashaddr_has_shape(address.at, address.size))
         return "a Lightning address cannot be paid by a coinbase";
     if (address.size > 0 && address.size < SHORTEST_ADDRESS && !is_segwit(params, address))
@@ -341,7 +341,7 @@ static void explain(const struct chain_params *params, const char *text, struct 
 {
     struct address_typed typed, with_scheme;
     struct script script;
-    address_typed_read(NULL, text, strlen(text), &typed);
+    address_typed_read(nullptr, text, strlen(text), &typed);
     address_typed_read(params, text, strlen(text), &with_scheme);
     if (address_factory_is_in(typed.text)) {
         write_text(out, FACTORY_REASON);
@@ -353,15 +353,15 @@ static void explain(const struct chain_params *params, const char *text, struct 
     if (address_is_old_form(params, address.at, address.size))
         bare = ADDRESS_OLD_STYLE;
     const char *reason = reason_of_other_text(params, text, &typed);
-    bool is_known = is_foreign(bare) && address_find_coin(address.at, address.size) != NULL &&
+    bool is_known = is_foreign(bare) && address_find_coin(address.at, address.size) != nullptr &&
                     !address_typed_is_secret(typed.text, typed.size);
-    if (bare == ADDRESS_OLD_STYLE && (reason == NULL || is_known)) {
+    if (bare == ADDRESS_OLD_STYLE && (reason == nullptr || is_known)) {
         explain_old_style(params, out);
         return;
     }
-    if (reason != NULL && !is_known)
+    if (reason != nullptr && !is_known)
         write_text(out, reason);
-    else if (is_foreign(bare) || memchr(address.at, ':', address.size) != NULL)
+    else if (is_foreign(bare) || memchr(address.at, ':', address.size) != nullptr)
         explain_foreign(params, address, bare, out);
     else if (result == ADDRESS_OK && with_scheme.size > typed.size)
         write_format(

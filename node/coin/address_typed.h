@@ -17,13 +17,13 @@ struct address_typed {
 
 // Reads the address at the start of a text. Ignores what pasting adds: the chain's URI scheme
 // and a query, blanks, quotes, brackets and invisible characters; fullwidth letters count as ASCII.
-// The prefix of a CashAddr stays, and so does the scheme of another coin unless `params` is NULL.
-// The address ends at ".", "_", "/" or "@", or at a blank after a complete address.
+// The prefix of a CashAddr stays, and so does the scheme of another coin unless `params` is
+// nullptr. The address ends at ".", "_", "/" or "@", or at a blank after a complete address.
 void address_typed_read(const struct chain_params *params, const char *text, size_t size,
                         struct address_typed *typed);
 
 // The worker that the text names after its address: "rig" for ADDRESS.rig and ADDRESS?name=rig, and
-// "" for the worker without a name. NULL for a bare address or a payment URI (BIP 21). Any other
+// "" for the worker without a name. nullptr for a bare address or a payment URI (BIP 21). Any other
 // query is taken for a name. A payment URI can hide a name too, so it must not erase all workers.
 const char *address_typed_worker(const char *text, const struct address_typed *typed);
 

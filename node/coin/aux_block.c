@@ -17,7 +17,7 @@ static void write_coinbase(const struct aux_work *aux, const struct coinbase_out
                            size_t outputs_count, bool is_solo, struct buffer *coinbase)
 {
     write_u32(coinbase, AUX_COINBASE_VERSION);
-    coinbase_write_input(aux->height, is_solo, NULL, coinbase);
+    coinbase_write_input(aux->height, is_solo, nullptr, coinbase);
     write_u32(coinbase, AUX_SEQUENCE);
     write_varint(coinbase, outputs_count);
     coinbase_write_outputs(outputs, outputs_count, coinbase);

@@ -58,7 +58,7 @@ static bool read_aux_pow(struct reader *reader, struct aux_pow *proof)
 const uint8_t *aux_pow_read(struct reader *reader)
 {
     struct aux_pow proof;
-    return read_aux_pow(reader, &proof) ? proof.parent : NULL;
+    return read_aux_pow(reader, &proof) ? proof.parent : nullptr;
 }
 
 static struct hash256 fold(const struct branch *branch, struct hash256 hash)
@@ -80,10 +80,10 @@ static const char *check_script(const struct aux_pow *proof, const struct hash25
     static const uint8_t marker[] = {0xfa, 0xbe, 0x6d, 0x6d};
     const uint8_t *end = proof->script + proof->script_size;
     const uint8_t *at = memmem(proof->script, proof->script_size, marker, sizeof marker);
-    if (at == NULL)
+    if (at == nullptr)
         return "the parent's coinbase commits to no auxiliary chain";
     at += sizeof marker;
-    if (memmem(at, (size_t)(end - at), marker, sizeof marker) != NULL)
+    if (memmem(at, (size_t)(end - at), marker, sizeof marker) != nullptr)
         return "the marker fabe6d6d stands twice in the parent's coinbase";
     struct reader tree = reader_init(at, (size_t)(end - at));
     struct hash256 shown, wanted;
@@ -98,7 +98,7 @@ static const char *check_script(const struct aux_pow *proof, const struct hash25
     // With one chain, its slot is 0 for every nonce.
     if (tree.failed || proof->chains_branch.count != 0 || proof->chains_branch.index != 0)
         return "the commitment is not that of a single chain";
-    return NULL;
+    return nullptr;
 }
 
 static const char *check_aux_pow(const struct aux_pow *proof, const uint8_t *block,
@@ -127,20 +127,20 @@ static const char *check_txs(struct reader *reader, const uint8_t *block)
     if (reader->failed || count == 0 || count > reader->left / TX_SIZE_MIN)
         return "the number of transactions is wrong";
     struct hash256 *txids = memory_new((size_t)count, sizeof *txids);
-    const char *fault = NULL;
-    for (size_t i = 0; i < count && fault == NULL; i++) {
+    const char *fault = nullptr;
+    for (size_t i = 0; i < count && fault == nullptr; i++) {
         struct tx_summary tx;
         if (!tx_read(reader, &tx) || tx.has_witness)
             fault = "a transaction is malformed";
         else
             txids[i] = tx.txid;
     }
-    if (fault == NULL)
+    if (fault == nullptr)
         root = merkle_root(txids, (size_t)count);
-    if (fault == NULL && !hash_equal(&root, &header.merkle_root))
+    if (fault == nullptr && !hash_equal(&root, &header.merkle_root))
         fault = "the merkle root does not match the transactions";
     free(txids);
-    return fault != NULL || reader_is_done(reader) ? fault : "bytes follow the transactions";
+    return fault != nullptr || reader_is_done(reader) ? fault : "bytes follow the transactions";
 }
 
 // Leaves the reader behind the AuxPoW.
@@ -169,5 +169,5 @@ const char *aux_block_fault(const uint8_t *block, size_t size, const struct hash
     if (size > BLOCK_SIZE_MAX)
         return "the block is larger than 1,000,000 bytes";
     const char *fault = check_head(&reader, pow);
-    return fault != NULL ? fault : check_txs(&reader, block);
+    return fault != nullptr ? fault : check_txs(&reader, block);
 }

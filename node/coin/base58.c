@@ -44,8 +44,8 @@ enum base58_result base58check_decode(const char *text, size_t text_size, uint8_
     size_t raw_size = payload_size + CHECKSUM_SIZE;
     bool fits = true;
     for (size_t i = 0; i < text_size; i++) {
-        const char *digit = text[i] != '\0' ? strchr(alphabet, text[i]) : NULL;
-        if (digit == NULL)
+        const char *digit = text[i] != '\0' ? strchr(alphabet, text[i]) : nullptr;
+        if (digit == nullptr)
             return BASE58_BAD_CHARACTER;
         fits = fits && multiply_add(raw, raw_size, 58, (unsigned)(digit - alphabet));
     }

@@ -54,7 +54,7 @@ enum bech32_result bech32_check_characters(const char *text, size_t size)
 int bech32_value(char c)
 {
     const char *at = memchr(alphabet, to_lower(c), sizeof(alphabet) - 1);
-    return at == NULL ? -1 : (int)(at - alphabet);
+    return at == nullptr ? -1 : (int)(at - alphabet);
 }
 
 char bech32_character(uint8_t value)

@@ -55,7 +55,7 @@ static bool has_tag(const uint8_t *tx, const struct tx_summary *summary, struct 
     return !script.failed && memcmp(name, tag.data, tag.size) == 0;
 }
 
-// NULL if the bytes do not hold a whole coinbase.
+// nullptr if the bytes do not hold a whole coinbase.
 static const uint8_t *find_coinbase(const uint8_t *block, size_t size, bool is_aux,
                                     struct tx_summary *summary)
 {
@@ -64,13 +64,13 @@ static const uint8_t *find_coinbase(const uint8_t *block, size_t size, bool is_a
         skip_proof(&reader);
     read_varint(&reader);
     const uint8_t *tx = reader.at;
-    return reader.failed || !tx_read(&reader, summary) ? NULL : tx;
+    return reader.failed || !tx_read(&reader, summary) ? nullptr : tx;
 }
 
 bool block_payouts_txid(const uint8_t *block, size_t size, bool is_aux, struct hash256 *txid)
 {
     struct tx_summary summary;
-    if (find_coinbase(block, size, is_aux, &summary) == NULL)
+    if (find_coinbase(block, size, is_aux, &summary) == nullptr)
         return false;
     *txid = summary.txid;
     return true;
@@ -100,7 +100,7 @@ size_t block_payouts_read(const uint8_t *block, size_t size, bool is_aux,
 {
     struct tx_summary summary;
     const uint8_t *tx = find_coinbase(block, size, is_aux, &summary);
-    if (tx == NULL || !has_tag(tx, &summary, (struct bytes_view){pool_tag, sizeof(pool_tag)}))
+    if (tx == nullptr || !has_tag(tx, &summary, (struct bytes_view){pool_tag, sizeof(pool_tag)}))
         return 0;
     return read_outputs(tx, &summary, outputs, COINBASE_OUTPUTS_MAX);
 }
@@ -127,7 +127,7 @@ bool block_payouts_read_solo(const uint8_t *block, size_t size, bool is_aux,
 {
     struct tx_summary summary;
     const uint8_t *tx = find_coinbase(block, size, is_aux, &summary);
-    if (tx == NULL || !read_solo_output(tx, &summary, &solo->output))
+    if (tx == nullptr || !read_solo_output(tx, &summary, &solo->output))
         return false;
     struct coinbase_output parent = solo->output;
     if (is_aux && !read_parent_output(block, size, &parent))

@@ -56,7 +56,7 @@ static bool find_room(struct template_parse *parse, const struct coinbase_needs 
         return false;
     room->weight = parse->weight_limit - weight_fixed;
     room->sigops = parse->sigop_limit - needs->sigops;
-    room->keeps_last = parse->made->mweb != NULL;
+    room->keeps_last = parse->made->mweb != nullptr;
     return true;
 }
 
@@ -104,7 +104,7 @@ static enum template_result read_txs(struct template_parse *parse, const bool *i
         template_txs_read(json_get(parse->source, "transactions"), is_kept, parse->params,
                           &made->memory->txs, &parse->field);
     // The extension block needs its HogEx, the last transaction.
-    if (result == TEMPLATE_OK && made->mweb != NULL && made->memory->txs.count == 0) {
+    if (result == TEMPLATE_OK && made->mweb != nullptr && made->memory->txs.count == 0) {
         parse->field = "mweb";
         return TEMPLATE_MALFORMED;
     }
@@ -161,9 +161,9 @@ static enum template_result choose_sorted(struct template_parse *parse,
         return json_to_u64(json_get(list, "fee"), &sats) ? subtract_fees(parse, sats)
                                                          : TEMPLATE_MALFORMED;
     }
-    bool fits = count <= LIMIT_TEMPLATE_TXS && template_txs_size(list, NULL) <= size_max - frame;
+    bool fits = count <= LIMIT_TEMPLATE_TXS && template_txs_size(list, nullptr) <= size_max - frame;
     enum template_result result =
-        fits ? read_txs(parse, NULL) : trim_sorted(parse, list, size_max - frame);
+        fits ? read_txs(parse, nullptr) : trim_sorted(parse, list, size_max - frame);
     made->txs = made->memory->txs.txs;
     made->txs_count = made->memory->txs.count;
     made->txs_dropped = (size_t)count - made->txs_count;
@@ -175,7 +175,7 @@ static enum template_result choose_txs(struct template_parse *parse,
 {
     if (parse->params->has_sorted_txs)
         return choose_sorted(parse, needs);
-    enum template_result result = read_txs(parse, NULL);
+    enum template_result result = read_txs(parse, nullptr);
     return result == TEMPLATE_OK ? trim(parse, needs) : result;
 }
 
@@ -250,7 +250,7 @@ enum template_result block_template_parse(const struct chain_params *params,
 {
     struct template_parse parse = {
         .params = params, .source = result, .made = block_template_new()};
-    *block_template = NULL;
+    *block_template = nullptr;
     *field = "";
     enum template_result verdict = template_parse_fields(&parse);
     if (verdict == TEMPLATE_OK)
@@ -263,7 +263,7 @@ enum template_result block_template_parse(const struct chain_params *params,
         return verdict;
     }
     free(parse.made->memory->txs.ids);
-    parse.made->memory->txs.ids = NULL;
+    parse.made->memory->txs.ids = nullptr;
     block_template_sum_fees(parse.made);
     *block_template = parse.made;
     return TEMPLATE_OK;
@@ -288,7 +288,7 @@ struct block_template *block_template_new_empty(const struct chain_params *param
                                                 uint32_t min_time)
 {
     if (params->has_mweb)
-        return NULL;
+        return nullptr;
     struct block_template *made = block_template_new();
     made->height = height;
     made->prev = header->prev;
@@ -319,7 +319,7 @@ struct block_template *block_template_hold(struct block_template *block_template
 
 void block_template_release(struct block_template *block_template)
 {
-    if (block_template == NULL)
+    if (block_template == nullptr)
         return;
     struct template_memory *memory = block_template->memory;
     assert(memory->references > 0);
@@ -360,7 +360,7 @@ bool block_template_write_txs(const struct block_template *block_template, const
         write_bytes(out, coinbase, coinbase_size);
     for (size_t i = 0; i < block_template->txs_count; i++)
         write_bytes(out, block_template->txs[i].data, block_template->txs[i].size);
-    if (block_template->mweb != NULL) {
+    if (block_template->mweb != nullptr) {
         write_u8(out, 1);
         write_bytes(out, block_template->mweb, block_template->mweb_size);
     }

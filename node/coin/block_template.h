@@ -38,7 +38,7 @@ struct block_template {
     size_t txs_count;
     size_t txs_dropped;    // dropped to make room for the coinbase
     char longpoll_id[256]; // empty if the daemon sends none or a longer one
-    const uint8_t *mweb;   // Litecoin's extension block; NULL if none
+    const uint8_t *mweb;   // Litecoin's extension block; nullptr if none
     size_t mweb_size;
     bool is_provisional; // made by this node, until the daemon's template arrives
     // Node id of the peer that lent it; else zero. A borrowed template has no `txs` and no `mweb`.
@@ -96,7 +96,7 @@ bool block_template_has_pace(const struct block_template *block_template,
                              const struct chain_params *params, struct pace pace);
 // Makes a provisional template without transactions, worth the subsidy. header: that of the block,
 // without merkle root and nonce. It has no witness commitment, which BIP 141 leaves optional here.
-// NULL if blocks of this chain need more than a coinbase (MWEB).
+// nullptr if blocks of this chain need more than a coinbase (MWEB).
 struct block_template *block_template_new_empty(const struct chain_params *params, struct pace pace,
                                                 const struct header *header, int64_t height,
                                                 uint32_t min_time);
@@ -107,24 +107,24 @@ void block_template_unknown_rule(struct json_value result, char name[TEMPLATE_RU
 size_t block_template_memory_size(const struct block_template *block_template);
 // Takes one more reference; every one needs its release.
 struct block_template *block_template_hold(struct block_template *block_template);
-void block_template_release(struct block_template *block_template); // NULL is fine
-// Writes a template as a named record, and reads it. NULL if it is damaged.
+void block_template_release(struct block_template *block_template); // nullptr is fine
+// Writes a template as a named record, and reads it. nullptr if it is damaged.
 void block_template_save(const struct block_template *block_template, struct codec *codec);
 struct block_template *block_template_restore(struct codec *codec);
 
 #define TEMPLATE_ENCODED_SIZE_MAX (94 + 32 * MERKLE_BRANCH_MAX)
 // Appends the template without its transactions, for a borrower.
 void block_template_encode(const struct block_template *block_template, struct buffer *out);
-// Makes a borrowed template of these bytes; NULL if they are malformed. Its bits are a valid
+// Makes a borrowed template of these bytes; nullptr if they are malformed. Its bits are a valid
 // target. The rules of pool and chain are not checked.
 struct block_template *block_template_decode(const uint8_t *bytes, size_t size,
                                              const struct hash256 *lender);
-bool block_template_is_borrowed(const struct block_template *block_template); // NULL: false
+bool block_template_is_borrowed(const struct block_template *block_template); // nullptr: false
 // Marks a new template from block_template_new_empty as the empty block that a node mines if it has
 // neither a daemon nor a lender. It counts as borrowed, with a `lender` that is the id of no node,
 // and is not provisional.
 void block_template_mark_empty_block(struct block_template *block_template);
-bool block_template_is_empty_block(const struct block_template *block_template); // NULL: false
+bool block_template_is_empty_block(const struct block_template *block_template); // nullptr: false
 // True if it is borrowed, and only its lender can complete its blocks.
 bool block_template_needs_lender(const struct block_template *block_template);
 

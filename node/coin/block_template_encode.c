@@ -55,12 +55,12 @@ struct block_template *block_template_decode(const uint8_t *bytes, size_t size,
         target_expand(made->bits, &target))
         return made;
     block_template_release(made);
-    return NULL;
+    return nullptr;
 }
 
 bool block_template_is_borrowed(const struct block_template *block_template)
 {
-    return block_template != NULL && !hash_is_zero(&block_template->lender);
+    return block_template != nullptr && !hash_is_zero(&block_template->lender);
 }
 
 void block_template_mark_empty_block(struct block_template *block_template)
@@ -71,7 +71,7 @@ void block_template_mark_empty_block(struct block_template *block_template)
 
 bool block_template_is_empty_block(const struct block_template *block_template)
 {
-    return block_template != NULL && hash_equal(&block_template->lender, &no_lender);
+    return block_template != nullptr && hash_equal(&block_template->lender, &no_lender);
 }
 
 bool block_template_needs_lender(const struct block_template *block_template)

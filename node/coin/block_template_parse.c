@@ -191,7 +191,7 @@ static enum template_result read_mweb(struct template_parse *parse)
     if (size == 0 || size > LIMIT_RPC_REPLY_SIZE)
         return size == 0 ? TEMPLATE_MALFORMED : TEMPLATE_TOO_LARGE;
     struct block_template *made = parse->made;
-    made->memory->mweb = memory_resize(NULL, size, 1);
+    made->memory->mweb = memory_resize(nullptr, size, 1);
     if (!json_to_hex(text, made->memory->mweb, size))
         return TEMPLATE_MALFORMED;
     made->mweb = made->memory->mweb;

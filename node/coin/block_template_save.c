@@ -37,7 +37,7 @@ static void read_txs(struct codec *list, struct template_txs *txs)
         tx_fields(list, tx);
         size += tx->size;
     }
-    txs->bytes = memory_resize(NULL, size, 1);
+    txs->bytes = memory_resize(nullptr, size, 1);
     struct buffer bytes = buffer_init_fixed(txs->bytes, size);
     for (size_t i = 0; i < txs->count; i++) {
         const uint8_t *saved = txs->txs[i].data;
@@ -66,9 +66,9 @@ static void txs_field(struct codec *codec, struct block_template *made)
 static void mweb_field(struct codec *codec, struct block_template *made)
 {
     struct bytes_view mweb = {made->mweb, made->mweb_size};
-    if (codec_is_reading(codec) || mweb.data != NULL)
+    if (codec_is_reading(codec) || mweb.data != nullptr)
         codec_view(codec, "mweb", &mweb);
-    if (codec_is_reading(codec) && mweb.data != NULL) {
+    if (codec_is_reading(codec) && mweb.data != nullptr) {
         made->mweb = made->memory->mweb = memory_copy(mweb.data, mweb.size);
         made->mweb_size = mweb.size;
     }
@@ -109,5 +109,5 @@ struct block_template *block_template_restore(struct codec *codec)
     if (codec_is_ok(codec))
         return made;
     block_template_release(made);
-    return NULL;
+    return nullptr;
 }

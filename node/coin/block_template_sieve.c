@@ -12,7 +12,7 @@
 static size_t find(const char *text, size_t at, size_t end, char wanted)
 {
     const char *found = memchr(text + at, wanted, end - at);
-    return found == NULL ? end : (size_t)(found - text);
+    return found == nullptr ? end : (size_t)(found - text);
 }
 
 // Returns how many bytes belong to the string, with its closing quote. Nearly all of an answer is

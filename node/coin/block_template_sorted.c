@@ -69,7 +69,7 @@ static bool read_parents(struct choice *choice, struct reader tx, uint32_t *pare
             return false;
         struct listed_tx **parent =
             bsearch(&key, choice->order, choice->count, sizeof key, by_txid);
-        if (parent != NULL)
+        if (parent != nullptr)
             choice->parents[(*parents_count)++] = (uint32_t)(*parent - choice->offers);
     }
     return true;
@@ -106,7 +106,7 @@ static bool read_offers(struct choice *choice, struct json_value array)
 // so `child` replaces the stack of a recursion.
 static void decide(struct choice *choice, struct listed_tx *offer)
 {
-    while (offer != NULL) {
+    while (offer != nullptr) {
         offer->is_seen = true;
         if (offer->next_parent == offer->parents_end) {
             if (offer->size <= choice->room && choice->kept_count < LIMIT_TEMPLATE_TXS) {

@@ -21,7 +21,7 @@ uint64_t template_txs_size(struct json_value array, const bool *is_kept)
     uint64_t size = 0;
     for (struct json_value tx = json_first(array); json_exists(tx); tx = json_next(tx)) {
         struct text_span hex = json_raw(json_get(tx, "data"));
-        if (is_kept == NULL || *is_kept++)
+        if (is_kept == nullptr || *is_kept++)
             size += hex.size / 2;
     }
     return size;
@@ -118,7 +118,7 @@ static enum template_result read_all(struct json_value array, const bool *is_kep
     uint32_t parents_used = 0;
     struct json_value entry = json_first(array);
     for (size_t i = 0; i < out->count; i++, entry = json_next(entry)) {
-        while (is_kept != NULL && !*is_kept++)
+        while (is_kept != nullptr && !*is_kept++)
             entry = json_next(entry);
         struct template_tx *tx = &out->txs[i];
         enum template_result result = read_data(entry, i, params->has_mweb, out, field);
@@ -154,7 +154,7 @@ enum template_result template_txs_read(struct json_value array, const bool *is_k
     size_t count = json_size(array);
     if (!json_is_array(array))
         return TEMPLATE_MALFORMED;
-    for (size_t i = count; is_kept != NULL && i-- > 0;)
+    for (size_t i = count; is_kept != nullptr && i-- > 0;)
         count -= !is_kept[i];
     uint64_t size = template_txs_size(array, is_kept);
     if (count > LIMIT_TEMPLATE_TXS || size > LIMIT_RPC_REPLY_SIZE)
@@ -168,7 +168,7 @@ enum template_result template_txs_read(struct json_value array, const bool *is_k
         return TEMPLATE_MALFORMED;
     out->txs = memory_new(count, sizeof *out->txs);
     out->ids = memory_new(count, sizeof *out->ids);
-    out->bytes = memory_resize(NULL, (size_t)size, 1);
+    out->bytes = memory_resize(nullptr, (size_t)size, 1);
     out->has_fee = memory_new(count, sizeof *out->has_fee);
     out->parents = memory_new(parents_count, sizeof *out->parents);
     out->parents_end = memory_new(count, sizeof *out->parents_end);

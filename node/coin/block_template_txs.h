@@ -29,7 +29,7 @@ struct template_txs {
 // Reads and checks all transactions: ids, order of dependencies, no trailing bytes. On failure
 // `out` is empty and *field (static text) is the name of the wrong field. A HogEx is refused on a
 // chain without MWEB. Sorted transactions get no parents and no sigops, and only they may
-// be filtered by is_kept, which has an element for each; NULL keeps all.
+// be filtered by is_kept, which has an element for each; nullptr keeps all.
 enum template_result template_txs_read(struct json_value array, const bool *is_kept,
                                        const struct chain_params *params, struct template_txs *out,
                                        const char **field);

@@ -3,18 +3,18 @@
 #include "node/base/bytes.h"
 #include "node/coin/chain_params.h"
 
-// Row i of the table that the choice is made from; NULL after the last one.
+// Row i of the table that the choice is made from; nullptr after the last one.
 static const struct chain_params *row_of(enum chain_choice choice, size_t i)
 {
     if (choice != CHAINS_AUX)
         return chain_params_row(i);
-    return aux_chain_row(i) == NULL ? NULL : &aux_chain_row(i)->params;
+    return aux_chain_row(i) == nullptr ? nullptr : &aux_chain_row(i)->params;
 }
 
 static bool is_chosen(enum chain_choice choice, const struct chain_params *chain)
 {
     return (choice != CHAINS_REACHING_BEFORE || chain->retarget_reaches_before) &&
-           (choice != CHAINS_MERGED || chain->usual_aux_chain != NULL);
+           (choice != CHAINS_MERGED || chain->usual_aux_chain != nullptr);
 }
 
 struct chain_names chain_names_of(enum chain_choice choice)
@@ -23,9 +23,9 @@ struct chain_names chain_names_of(enum chain_choice choice)
     const struct chain_params *chain;
     size_t left = 0;
     struct buffer out = buffer_init_fixed(names.text, sizeof(names.text) - 1);
-    for (size_t i = 0; (chain = row_of(choice, i)) != NULL; i++)
+    for (size_t i = 0; (chain = row_of(choice, i)) != nullptr; i++)
         left += is_chosen(choice, chain) ? 1 : 0;
-    for (size_t i = 0; (chain = row_of(choice, i)) != NULL; i++) {
+    for (size_t i = 0; (chain = row_of(choice, i)) != nullptr; i++) {
         if (!is_chosen(choice, chain))
             continue;
         if (choice == CHAINS_MERGED)
@@ -39,10 +39,10 @@ struct chain_names chain_names_of(enum chain_choice choice)
 
 const char *chain_title(const struct chain_params *chain)
 {
-    return chain->title != NULL ? chain->title : chain->name;
+    return chain->title != nullptr ? chain->title : chain->name;
 }
 
 const char *chain_label(const struct chain_params *chain)
 {
-    return chain->coin != NULL ? chain->coin : chain->name;
+    return chain->coin != nullptr ? chain->coin : chain->name;
 }

@@ -23,7 +23,7 @@
 #define LITECOIN_CORE     DAEMON("litecoind", "Litecoin Core", "https://litecoin.org/")
 #define DOGECOIN_CORE                                                                              \
     DAEMON("dogecoind", "Dogecoin Core", "https://github.com/dogecoin/dogecoin/releases")
-#define DEVCHAIN DAEMON("devchain", "devchain", NULL)
+#define DEVCHAIN DAEMON("devchain", "devchain", nullptr)
 
 static const struct chain_params chains[] = {
     {
@@ -302,25 +302,25 @@ static const struct chain_params chains[] = {
 
 const struct chain_params *chain_params_row(size_t i)
 {
-    return i < sizeof chains / sizeof chains[0] ? &chains[i] : NULL;
+    return i < sizeof chains / sizeof chains[0] ? &chains[i] : nullptr;
 }
 
 const struct chain_params *chain_params_by_name(const char *name)
 {
-    for (size_t i = 0; chain_params_row(i) != NULL; i++) {
+    for (size_t i = 0; chain_params_row(i) != nullptr; i++) {
         if (strcmp(chains[i].name, name) == 0)
             return &chains[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 const struct chain_params *chain_params_by_code(unsigned code)
 {
-    for (size_t i = 0; chain_params_row(i) != NULL; i++) {
+    for (size_t i = 0; chain_params_row(i) != nullptr; i++) {
         if ((unsigned)chains[i].code == code)
             return &chains[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 bool chain_allows_empty_blocks(const struct chain_params *params)
@@ -340,7 +340,7 @@ bool chain_has_cheap_blocks(const struct chain_params *params)
 
 bool chain_has_segwit(const struct chain_params *params)
 {
-    return params->bech32_prefix != NULL;
+    return params->bech32_prefix != nullptr;
 }
 
 bool chain_has_old_form(const struct chain_params *params)
@@ -393,7 +393,7 @@ uint32_t chain_retarget_bits(const struct chain_params *params, uint32_t scaled_
         params->retarget_halves_first && u256_bit_length(&target) >= u256_bit_length(&limit);
     if (is_halved)
         target = u256_shift_right(&target, 1);
-    target = u256_multiply_u64(&target, (uint64_t)timespan, NULL);
+    target = u256_multiply_u64(&target, (uint64_t)timespan, nullptr);
     target = u256_divide_u64(&target, (uint64_t)timespan_wanted);
     if (is_halved)
         target = u256_shift_left(&target, 1);
@@ -489,53 +489,53 @@ static const struct aux_chain aux_chains[] = {
 
 const struct aux_chain *aux_chain_row(size_t i)
 {
-    return i < sizeof aux_chains / sizeof aux_chains[0] ? &aux_chains[i] : NULL;
+    return i < sizeof aux_chains / sizeof aux_chains[0] ? &aux_chains[i] : nullptr;
 }
 
 const struct aux_chain *aux_chain_by_name(const char *name)
 {
-    for (size_t i = 0; aux_chain_row(i) != NULL; i++) {
+    for (size_t i = 0; aux_chain_row(i) != nullptr; i++) {
         if (strcmp(aux_chains[i].params.name, name) == 0)
             return &aux_chains[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 const struct aux_chain *aux_chain_usual(const struct chain_params *chain)
 {
-    return chain->usual_aux_chain == NULL ? NULL : aux_chain_by_name(chain->usual_aux_chain);
+    return chain->usual_aux_chain == nullptr ? nullptr : aux_chain_by_name(chain->usual_aux_chain);
 }
 
 const struct aux_chain *aux_chain_possible(const struct chain_params *chain)
 {
-    for (size_t i = 0; aux_chain_row(i) != NULL; i++) {
+    for (size_t i = 0; aux_chain_row(i) != nullptr; i++) {
         if (aux_chains[i].params.pow == chain->pow)
             return &aux_chains[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 const struct chain_params *chain_params_by_record_number(unsigned number)
 {
-    for (size_t i = 0; chain_params_row(i) != NULL; i++) {
+    for (size_t i = 0; chain_params_row(i) != nullptr; i++) {
         if (chains[i].record_number == number)
             return &chains[i];
     }
-    for (size_t i = 0; aux_chain_row(i) != NULL; i++) {
+    for (size_t i = 0; aux_chain_row(i) != nullptr; i++) {
         if (aux_chains[i].params.record_number == number)
             return &aux_chains[i].params;
     }
-    return NULL;
+    return nullptr;
 }
 
 bool chain_params_is_aux(const struct chain_params *params)
 {
-    return aux_chain_by_name(params->name) != NULL;
+    return aux_chain_by_name(params->name) != nullptr;
 }
 
 static bool begins_with(const struct chain_params *params, const char *first_block)
 {
-    return params->first_block != NULL && strcmp(params->first_block, first_block) == 0;
+    return params->first_block != nullptr && strcmp(params->first_block, first_block) == 0;
 }
 
 const struct chain_params *chain_params_by_first_block(const char *id)
@@ -548,5 +548,5 @@ const struct chain_params *chain_params_by_first_block(const char *id)
         if (begins_with(&aux_chains[i].params, id))
             return &aux_chains[i].params;
     }
-    return NULL;
+    return nullptr;
 }

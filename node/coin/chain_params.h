@@ -44,7 +44,7 @@ struct asert_schedule {
 // blocks, does not.
 struct fork_block {
     uint32_t height;
-    const char *id;         // in hex as daemons show it; NULL: no further fork
+    const char *id;         // in hex as daemons show it; nullptr: no further fork
     const char *other_coin; // title of the coin that has another block at this height
 };
 
@@ -53,13 +53,13 @@ struct chain_params {
     const char *name; // as in a pool file
     // The coin's number in stored records while the node's pool does not pay it (node/base/coin.h).
     uint8_t record_number;
-    const char *coin;       // unit of amounts: "BTC"; NULL for test networks
-    const char *coin_alias; // its other ticker at some exchanges, or NULL
-    // Display name: "Bitcoin". Without CashAddr also the URI scheme. NULL for test networks
+    const char *coin;       // unit of amounts: "BTC"; nullptr for test networks
+    const char *coin_alias; // its other ticker at some exchanges, or nullptr
+    // Display name: "Bitcoin". Without CashAddr also the URI scheme. nullptr for test networks
     const char *title;
-    // A block explorer with the pages /block/ID and /address/ADDRESS; NULL for test networks
+    // A block explorer with the pages /block/ID and /address/ADDRESS; nullptr for test networks
     const char *explorer;
-    const char *usual_aux_chain; // name of the auxiliary chain of new pools; NULL: none
+    const char *usual_aux_chain; // name of the auxiliary chain of new pools; nullptr: none
     enum pow_kind pow;
     uint64_t fixed_subsidy;    // subsidy of every block; 0: 50 coins, halved at each interval
     uint32_t halving_interval; // in levels
@@ -87,12 +87,13 @@ struct chain_params {
     // see address_is_old_form.
     uint8_t p2sh_versions[2];
     uint8_t secret_version; // version byte of private keys (WIF), which are never logged
-    // NULL: the chain has no segwit. Only P2PKH and P2SH are paid, and blocks have no witness data.
+    // nullptr: the chain has no segwit. Only P2PKH and P2SH are paid, and blocks have no witness
+    // data.
     const char *bech32_prefix;
-    // Not NULL: addresses are CashAddr. The Base58 versions then only serve to recognise old-style
-    // addresses, which are refused.
+    // Not nullptr: addresses are CashAddr. The Base58 versions then only serve to recognise
+    // old-style addresses, which are refused.
     const char *cashaddr_prefix;
-    const char *uri_scheme; // as in BIP 21, without the colon; NULL with a CashAddr prefix
+    const char *uri_scheme; // as in BIP 21, without the colon; nullptr with a CashAddr prefix
     // For messages: first characters of the addresses that can be paid
     const char *address_beginnings;
     bool has_mweb; // getblocktemplate needs the rule "mweb", and blocks have the extension
@@ -104,13 +105,13 @@ struct chain_params {
     const char *daemon_size_option;
     // The usual program in messages: "Bitcoin Cash Node". Two coins may share a daemon_name.
     const char *daemon_product;
-    const char *daemon_site;       // the page with its downloads; NULL: it is a part of shoal
+    const char *daemon_site;       // the page with its downloads; nullptr: it is a part of shoal
     uint16_t daemon_prune_mib;     // its option "prune" that keeps a week of blocks; 0: not needed
     uint16_t daemon_disk_gb;       // free disk to plan for with that option; 0 for test networks
     uint16_t daemon_download_gb;   // download size of the first sync, even with pruning
     const char *daemon_name;       // "bitcoind"; its data directory is then ~/.bitcoin
-    const char *daemon_folder;     // this chain's subfolder there: "testnet4"; NULL: none
-    const char *daemon_rpc_option; // option that enables RPC: "server=1"; NULL: always enabled
+    const char *daemon_folder;     // this chain's subfolder there: "testnet4"; nullptr: none
+    const char *daemon_rpc_option; // option that enables RPC: "server=1"; nullptr: always enabled
     bool daemon_has_cookie_perms;  // its newer releases have the option rpccookieperms
     bool daemon_has_one_prevblk;   // it also answers "bad-prevblk" if it lacks the parent block
     // The oldest release that enforces all consensus rules, and the oldest that also has all fixes
@@ -127,22 +128,22 @@ struct chain_params {
     bool daemon_expires;
     bool daemon_parks_blocks; // it may have a longer branch, and decide not to follow it
     uint16_t rpc_port;        // default port of the daemon's RPC
-    // Accepted values of "chain" in getblockchaininfo, terminated by NULL.
+    // Accepted values of "chain" in getblockchaininfo, terminated by nullptr.
     const char *rpc_chain_names[4];
     // Id of block 0, in hex as daemons show it. It tells apart the chains that daemons all call
-    // "main" or "regtest". NULL: not compared.
+    // "main" or "regtest". nullptr: not compared.
     const char *first_block;
     // Sorted by height. They distinguish coins that share first_block: the first one that differs
     // on a daemon identifies its coin. Only the row of the coin that forked off has them.
     struct fork_block fork_blocks[FORK_BLOCKS_MAX];
 };
 
-// NULL if there is no such chain.
+// nullptr if there is no such chain.
 const struct chain_params *chain_params_by_name(const char *name);
 const struct chain_params *chain_params_by_code(unsigned code);
 // The first row with this block 0; later rows may have it, too. Also finds auxiliary chains.
 const struct chain_params *chain_params_by_first_block(const char *id);
-// Row i; NULL after the last one.
+// Row i; nullptr after the last one.
 const struct chain_params *chain_params_row(size_t i);
 // True for chains for development, whose blocks a CPU can find (regtest and similar).
 bool chain_is_toy(const struct chain_params *params);
@@ -180,16 +181,16 @@ struct aux_chain {
     struct chain_params params;
 };
 
-// NULL if there is no such chain.
+// nullptr if there is no such chain.
 const struct aux_chain *aux_chain_by_name(const char *name);
-// Row i; NULL after the last one.
+// Row i; nullptr after the last one.
 const struct aux_chain *aux_chain_row(size_t i);
-// The auxiliary chain of new pools on this chain; NULL: none.
+// The auxiliary chain of new pools on this chain; nullptr: none.
 const struct aux_chain *aux_chain_usual(const struct chain_params *chain);
-// The first auxiliary chain with the proof of work of this chain; NULL: none.
+// The first auxiliary chain with the proof of work of this chain; nullptr: none.
 const struct aux_chain *aux_chain_possible(const struct chain_params *chain);
 
-// Finds auxiliary chains too. NULL if there is no such chain.
+// Finds auxiliary chains too. nullptr if there is no such chain.
 const struct chain_params *chain_params_by_record_number(unsigned number);
 bool chain_params_is_aux(const struct chain_params *params);
 

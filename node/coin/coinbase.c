@@ -53,7 +53,7 @@ void coinbase_write_input(int64_t height, bool is_solo, const uint8_t *aux, stru
     static const struct hash256 null_hash;
     uint8_t height_push[HEIGHT_PUSH_MAX];
     size_t height_size = coinbase_height_push(height, height_push);
-    size_t aux_size = aux != NULL ? 1 + COINBASE_AUX_SIZE : 0;
+    size_t aux_size = aux != nullptr ? 1 + COINBASE_AUX_SIZE : 0;
 
     write_varint(out, 1);
     write_bytes(out, null_hash.bytes, sizeof null_hash.bytes);
@@ -61,7 +61,7 @@ void coinbase_write_input(int64_t height, bool is_solo, const uint8_t *aux, stru
     write_varint(out, height_size + name_size + aux_size);
     write_bytes(out, height_push, height_size);
     write_bytes(out, name, name_size);
-    if (aux != NULL) {
+    if (aux != nullptr) {
         write_u8(out, COINBASE_AUX_SIZE);
         write_bytes(out, aux, COINBASE_AUX_SIZE);
     }
@@ -91,9 +91,9 @@ void coinbase_write_prefix(const struct coinbase_spec *spec, struct buffer *out)
     write_u32(out, COINBASE_VERSION);
     coinbase_write_input(spec->height, spec->is_solo, spec->aux, out);
     write_u32(out, spec->is_final ? FINAL_SEQUENCE : INPUT_SEQUENCE);
-    write_varint(out, spec->outputs_count + (spec->witness_commitment != NULL) + 1);
+    write_varint(out, spec->outputs_count + (spec->witness_commitment != nullptr) + 1);
     coinbase_write_outputs(spec->outputs, spec->outputs_count, out);
-    if (spec->witness_commitment != NULL) {
+    if (spec->witness_commitment != nullptr) {
         write_u64(out, 0);
         write_varint(out, COMMITMENT_SIZE);
         write_bytes(out, commitment_head, sizeof commitment_head);
@@ -230,7 +230,7 @@ void coinbase_txid(const struct coinbase_prefix *prefix, const struct coinbase_e
 {
     struct roots_message message;
     coinbase_message(prefix, end, &message);
-    roots_hash(NULL, &message, 1, txid);
+    roots_hash(nullptr, &message, 1, txid);
 }
 
 uint32_t coinbase_weight_max(size_t outputs_count)

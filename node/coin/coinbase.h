@@ -28,10 +28,10 @@ struct coinbase_output {
 
 struct coinbase_spec {
     int64_t height;                        // block height, at least 1
-    const uint8_t *aux;                    // COINBASE_AUX_SIZE bytes or NULL
+    const uint8_t *aux;                    // COINBASE_AUX_SIZE bytes or nullptr
     const struct coinbase_output *outputs; // the payout list, in list order
     size_t outputs_count;
-    const struct hash256 *witness_commitment; // NULL if the block has none
+    const struct hash256 *witness_commitment; // nullptr if the block has none
     // The block pays only the miner that finds it. Its coinbase does not name the pool, because
     // statistics would count the block as the pool's, and it is no share.
     bool is_solo;
@@ -94,7 +94,7 @@ uint32_t coinbase_sigops_max(size_t outputs_count);
 size_t coinbase_height_push(int64_t height, uint8_t out[9]);
 
 // Parts that the coinbase of an auxiliary chain has too (aux_block.c): the input without its
-// sequence, and outputs. aux may be NULL.
+// sequence, and outputs. aux may be nullptr.
 void coinbase_write_input(int64_t height, bool is_solo, const uint8_t *aux, struct buffer *out);
 void coinbase_write_outputs(const struct coinbase_output *outputs, size_t count,
                             struct buffer *out);

@@ -21,8 +21,8 @@ bool curve_shared(const uint8_t secret[CURVE_SECRET_SIZE], const struct curve_x 
     secp256k1_pubkey point;
     memcpy(compressed + 1, peer->bytes, sizeof peer->bytes);
     return secp256k1_ec_pubkey_parse(secp256k1_context_static, &point, compressed, 33) == 1 &&
-           secp256k1_ecdh(secp256k1_context_static, shared->bytes, &point, secret, copy_x, NULL) ==
-               1;
+           secp256k1_ecdh(secp256k1_context_static, shared->bytes, &point, secret, copy_x,
+                          nullptr) == 1;
 }
 
 bool curve_public(const uint8_t secret[CURVE_SECRET_SIZE], struct curve_x *x)

@@ -26,7 +26,7 @@ bool handed_block_decode(const uint8_t *bytes, size_t size, enum coin coin,
     if (coin == COIN_AUX)
         block->proof = aux_pow_read(&reader);
     block->head_size = size - reader.left;
-    return block->proof != NULL && read_coinbase(&reader, block);
+    return block->proof != nullptr && read_coinbase(&reader, block);
 }
 
 bool handed_block_decode_empty(const uint8_t *bytes, size_t size, struct handed_block *block)
@@ -34,7 +34,7 @@ bool handed_block_decode_empty(const uint8_t *bytes, size_t size, struct handed_
     struct reader reader = reader_init(bytes, size);
     *block = (struct handed_block){
         .head = bytes, .head_size = HEADER_SIZE, .proof = read_view(&reader, HEADER_SIZE)};
-    return block->proof != NULL && read_u8(&reader) == 1 && read_coinbase(&reader, block) &&
+    return block->proof != nullptr && read_u8(&reader) == 1 && read_coinbase(&reader, block) &&
            hash_equal(&block->coinbase_txid, &block->header.merkle_root);
 }
 

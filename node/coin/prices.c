@@ -57,7 +57,7 @@ static bool stands_for(const struct chain_params *chain, const struct chain_para
 {
     for (unsigned number = 0; number < COINS_RECORDED_MAX; number++) {
         const struct chain_params *each = chain_params_by_record_number(number);
-        if (each != NULL && each->coin != NULL && is_of_one_family(chain, each))
+        if (each != nullptr && each->coin != nullptr && is_of_one_family(chain, each))
             return each == real;
     }
     return chain->pow == real->pow && chain_params_is_aux(chain) == chain_params_is_aux(real);
@@ -74,13 +74,13 @@ static void list_names(const struct coin_prices_input *input, struct coin_names 
     for (unsigned i = 0; i < COINS_RECORDED_MAX; i++) {
         const struct chain_params *real = chain_params_by_record_number(i),
                                   *paid = input->chains[i];
-        if (real != NULL && real->coin != NULL) {
+        if (real != nullptr && real->coin != nullptr) {
             add_name(names, real->title, real->coin, stands_for(wanted, real));
             add_name(names, real->coin, real->coin, stands_for(wanted, real));
         }
-        if (real != NULL && real->coin_alias != NULL)
+        if (real != nullptr && real->coin_alias != nullptr)
             add_name(names, real->coin_alias, real->coin, stands_for(wanted, real));
-        if (paid != NULL && paid->coin == NULL)
+        if (paid != nullptr && paid->coin == nullptr)
             add_name(names, paid->name, paid->name, is_of_one_family(wanted, paid));
     }
     for (size_t i = 0; i < COUNT(other_coins); i++)
@@ -104,14 +104,14 @@ static const char *skip_joiners(const char *text)
     return text + strspn(text, JOINERS);
 }
 
-// The text behind a name at its beginning, or NULL. Letter case and joiners do not matter.
+// The text behind a name at its beginning, or nullptr. Letter case and joiners do not matter.
 static const char *skip_name(const char *text, const char *name)
 {
     for (; *name != '\0'; name++) {
         if (*name == ' ' || *name == '-')
             text = skip_joiners(text);
         else if (tolower((unsigned char)*text++) != tolower((unsigned char)*name))
-            return NULL;
+            return nullptr;
     }
     return text;
 }
@@ -120,7 +120,7 @@ static bool begins_with_word(const char *text, const char *const *words, size_t 
 {
     for (size_t i = 0; i < count; i++) {
         const char *end = skip_name(text, words[i]);
-        if (end != NULL && !isalpha((unsigned char)*end))
+        if (end != nullptr && !isalpha((unsigned char)*end))
             return true;
     }
     return false;
@@ -130,7 +130,7 @@ static bool begins_with_word(const char *text, const char *const *words, size_t 
 static bool is_end_of(const struct coin_names *names, const struct coin_name *name, const char *end)
 {
     const char *next = skip_joiners(end);
-    if (currency_of_word(word_at(next)) != NULL ||
+    if (currency_of_word(word_at(next)) != nullptr ||
         begins_with_word(next, stablecoins, COUNT(stablecoins)))
         return true;
     if (name->needs_currency)
@@ -145,14 +145,15 @@ static bool is_end_of(const struct coin_names *names, const struct coin_name *na
     return false;
 }
 
-// Takes the longest name, so that "Bitcoin Cash" does not mention Bitcoin. NULL if there is none.
+// Takes the longest name, so that "Bitcoin Cash" does not mention Bitcoin. nullptr if there is
+// none.
 static const struct coin_name *take_coin(const struct coin_names *names, const char **text)
 {
-    const struct coin_name *longest = NULL;
+    const struct coin_name *longest = nullptr;
     const char *begin = *text;
     for (size_t i = 0; i < names->count; i++) {
         const char *end = skip_name(begin, names->items[i].word);
-        if (end != NULL && end > *text && is_end_of(names, &names->items[i], end)) {
+        if (end != nullptr && end > *text && is_end_of(names, &names->items[i], end)) {
             longest = &names->items[i];
             *text = end;
         }
@@ -166,11 +167,11 @@ static void take_currency(struct mentions *found, const char **text)
     const struct text_span word = word_at(*text);
     const char *code = currency_of_word(word);
     uint32_t character;
-    if (code == NULL)
+    if (code == nullptr)
         code = currency_of_sign(*text);
-    if (found->currencies[0] == NULL)
+    if (found->currencies[0] == nullptr)
         found->currencies[0] = code;
-    else if (code != NULL && strcmp(code, found->currencies[0]) != 0)
+    else if (code != nullptr && strcmp(code, found->currencies[0]) != 0)
         found->currencies[1] = code;
     const size_t size = word.size > 0 ? word.size : utf8_read(*text, UTF8_SIZE_MAX, &character);
     *text += size > 0 ? size : 1;
@@ -178,12 +179,12 @@ static void take_currency(struct mentions *found, const char **text)
 
 static void find_mentions(const struct coin_names *names, const char *text, struct mentions *found)
 {
-    const char *second = NULL; // where the second half of a pair would begin
+    const char *second = nullptr; // where the second half of a pair would begin
     while (*text != '\0') {
         const char *begin = text;
         const struct coin_name *name =
-            isalpha((unsigned char)*text) ? take_coin(names, &text) : NULL;
-        if (name == NULL) {
+            isalpha((unsigned char)*text) ? take_coin(names, &text) : nullptr;
+        if (name == nullptr) {
             take_currency(found, &text);
             continue;
         }
@@ -191,7 +192,7 @@ static void find_mentions(const struct coin_names *names, const char *text, stru
             begins_with_word(text, domains, COUNT(domains)))
             continue;
         found->has_wanted |= name->is_wanted && begin != second;
-        if (!name->is_wanted && found->other == NULL)
+        if (!name->is_wanted && found->other == nullptr)
             found->other = name->label;
         second = skip_joiners(text);
     }
@@ -242,19 +243,19 @@ bool coin_prices_read(struct prices *prices, const struct coin_prices_input *inp
 {
     const char *label = chain_label(input->chains[input->coin]);
     struct coin_names names = {.count = 0};
-    struct mentions found = {.other = NULL};
+    struct mentions found = {.other = nullptr};
     if (!prices_read(prices, input->text, error))
         return false;
     list_names(input, &names);
     find_in_table(&names, input->text, &found);
-    if (found.other != NULL)
+    if (found.other != nullptr)
         return error_set(error,
                          "the prices for %s mention %s: give each coin its own prices, in a "
                          "currency such as USD, or delete the column or remark with that name",
                          label, found.other);
     found.has_wanted = false;
     find_mentions(&names, input->file_name, &found);
-    if (found.other != NULL && !found.has_wanted)
+    if (found.other != nullptr && !found.has_wanted)
         return error_set(error,
                          "the prices for %s mention %s in the name of their file: give each coin "
                          "its own prices, or correct the name",

@@ -11,7 +11,8 @@
 struct coin_prices_input {
     const char *text;
     const char *file_name; // without its folder; "": the prices were typed
-    // The chains of the node's payments by coin, COINS_RECORDED_MAX entries; NULL for other coins.
+    // The chains of the node's payments by coin, COINS_RECORDED_MAX entries; nullptr for other
+    // coins.
     const struct chain_params *const *chains;
     enum coin coin;
 };

@@ -46,20 +46,20 @@ struct share_arrival {
     uint32_t source; // number of the peer, which is charged for what is kept; 0: this node
     const uint8_t *bytes;
     size_t size;
-    const uint8_t *body; // may be NULL
+    const uint8_t *body; // may be nullptr
     size_t body_size;
     // Requested by sync: height limits do not apply, and more such shares may be pending.
     bool is_sync;
-    // Results of earlier steps, or NULL: the decoded bytes, the header's id, and its proof-of-work
-    // hash.
+    // Results of earlier steps, or nullptr: the decoded bytes, the header's id, and its
+    // proof-of-work hash.
     const struct share *share;
     const struct hash256 *id;
     const struct hash256 *pow;
-    // The mint that made the share; NULL if it came from a peer or the disk. The caller, who must
-    // set pow too, guarantees that the share belongs to this mint: it has just built the coinbase
-    // with mint_outputs and mint_share_info and computed the header's merkle root from it. After
-    // one share of a mint has passed the full check, the merkle root is not computed again for its
-    // grains. Everything that a miner can change is always checked.
+    // The mint that made the share; nullptr if it came from a peer or the disk. The caller, who
+    // must set pow too, guarantees that the share belongs to this mint: it has just built the
+    // coinbase with mint_outputs and mint_share_info and computed the header's merkle root from it.
+    // After one share of a mint has passed the full check, the merkle root is not computed again
+    // for its grains. Everything that a miner can change is always checked.
     struct mint *mint;
 };
 
@@ -69,7 +69,7 @@ struct new_share {
     const struct share *share; // the decoded bytes; the network does not use it
     const uint8_t *bytes;
     size_t size;
-    const uint8_t *body; // a link's body, otherwise NULL
+    const uint8_t *body; // a link's body, otherwise nullptr
     size_t body_size;
     bool is_own;       // found by our miners
     bool is_announced; // already announced without its body

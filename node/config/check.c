@@ -28,7 +28,7 @@ bool config_address_is_home(const char *address)
     struct ip ip;
     const char *colon = strrchr(address, ':');
     return strncmp(address, "0.0.0.0:", 8) == 0 || strncmp(address, "[::]:", 5) == 0 ||
-           (colon != NULL && ip_parse_host(address, (size_t)(colon - address), &ip) &&
+           (colon != nullptr && ip_parse_host(address, (size_t)(colon - address), &ip) &&
             (ip_is_home(&ip) || home_network_is_shared_address(&ip)));
 }
 
@@ -38,7 +38,7 @@ void config_reduce_to_host(char text[CONFIG_TEXT_SIZE])
     size_t size = url.host.size;
     if (size > 0 && url.host.at[size - 1] == '.')
         size--;
-    if (size == 0 || memchr(url.host.at, ':', size) != NULL) // an IPv6 address stays as it is
+    if (size == 0 || memchr(url.host.at, ':', size) != nullptr) // an IPv6 address stays as it is
         return;
     memmove(text, url.host.at, size);
     memset(text + size, 0, CONFIG_TEXT_SIZE - size);
@@ -61,7 +61,7 @@ bool config_check_address(const char *value, struct error *wrong)
         return value[5] != '\0' || error_set(wrong, "has no path after unix:");
     const char *colon = strrchr(value, ':');
     uint64_t port;
-    if (colon == NULL || colon == value)
+    if (colon == nullptr || colon == value)
         return error_set(wrong, "is not an address with a port");
     if (!decimal_decode(colon + 1, strlen(colon + 1), 65535, &port))
         return error_set(wrong, "has no valid port (0 to 65535)");
@@ -79,8 +79,8 @@ bool config_check_url(const char *value, struct error *wrong)
         return error_set(wrong, "has no host");
     return !url.has_port || url_read_port(&url, &port) ||
            error_set(wrong, "%s",
-                     strchr(url.tail.at, '@') == NULL ? "has no valid port (1 to 65535)"
-                                                      : CUT_PASSWORD);
+                     strchr(url.tail.at, '@') == nullptr ? "has no valid port (1 to 65535)"
+                                                         : CUT_PASSWORD);
 }
 
 bool config_is_host(struct text_span text)
@@ -92,7 +92,7 @@ bool config_is_host(struct text_span text)
 static bool is_bare_daemon(const struct url *url)
 {
     // In "https/://USER:PASSWORD@HOST", the password would be part of the path, which is logged.
-    if (!url->has_login && !url->has_port && strstr(url->tail.at, "://") != NULL)
+    if (!url->has_login && !url->has_port && strstr(url->tail.at, "://") != nullptr)
         return false;
     return url->host.at[0] == '[' ||
            (config_is_host(url->host) && strncmp(url->host.at + url->host.size, "//", 2) != 0);
@@ -102,8 +102,8 @@ static bool is_bare_daemon(const struct url *url)
 // The name of a wallet, which ends a path, may have @.
 static bool has_cut_password(const struct url *url)
 {
-    return memchr(url->remainder.at, ':', url->remainder.size - url->tail.size) != NULL &&
-           strchr(url->tail.at, '@') != NULL && strncmp(url->tail.at, "/wallet/", 8) != 0;
+    return memchr(url->remainder.at, ':', url->remainder.size - url->tail.size) != nullptr &&
+           strchr(url->tail.at, '@') != nullptr && strncmp(url->tail.at, "/wallet/", 8) != 0;
 }
 
 bool config_read_daemon(char url[CONFIG_TEXT_SIZE], struct error *wrong)
@@ -151,7 +151,7 @@ bool config_read_collector(char url[CONFIG_TEXT_SIZE], struct error *wrong)
         return error_set(wrong, "is for OTLP over gRPC");
     if (has_scheme && strncasecmp(url, "http", 4) != 0)
         return error_set(wrong, "begins with neither http:// nor https://");
-    if (strpbrk(url, " \t") != NULL)
+    if (strpbrk(url, " \t") != nullptr)
         return error_set(wrong, "has a space");
     if (!config_read_daemon(url, wrong)) // completes the scheme
         return false;
@@ -192,7 +192,8 @@ bool config_check_socket(const char *value, struct error *wrong)
         return error_set(wrong, "is a Unix socket, which other nodes cannot reach");
     if (!config_check_address(value, wrong))
         return false;
-    return strtoul(colon + 1, NULL, 10) != 0 || error_set(wrong, "has no valid port (1 to 65535)");
+    return strtoul(colon + 1, nullptr, 10) != 0 ||
+           error_set(wrong, "has no valid port (1 to 65535)");
 }
 
 bool config_check_public(const char *value, struct error *wrong)
@@ -220,12 +221,12 @@ bool config_check_pool(const char *value, struct error *wrong)
 bool seed_name_parse(const char *text, struct seed_name *seed, struct error *wrong)
 {
     const char *slash = strrchr(text, '/');
-    size_t size = slash == NULL ? strlen(text) : (size_t)(slash - text);
+    size_t size = slash == nullptr ? strlen(text) : (size_t)(slash - text);
     memset(seed, 0, sizeof(*seed));
     if (!host_port_parse((struct text_span){text, size}, seed->host, &seed->port, wrong))
         return false;
-    seed->has_key = slash != NULL;
-    return slash == NULL ||
+    seed->has_key = slash != nullptr;
+    return slash == nullptr ||
            hex_decode(slash + 1, strlen(slash + 1), seed->key, sizeof(seed->key)) ||
            error_set(wrong, "has no key of 64 hex digits after the slash");
 }
@@ -236,7 +237,8 @@ static bool is_bare_ipv6(struct text_span text)
     char bracketed[CONFIG_TEXT_SIZE + 2];
     const char *colon = memrchr(text.at, ':', text.size);
     int size = snprintf(bracketed, sizeof(bracketed), "[%.*s]", (int)text.size, text.at);
-    return colon != NULL && strspn(colon + 1, "0123456789") < 4 && is_ip(bracketed, (size_t)size);
+    return colon != nullptr && strspn(colon + 1, "0123456789") < 4 &&
+           is_ip(bracketed, (size_t)size);
 }
 
 bool config_read_seed(char text[CONFIG_TEXT_SIZE], struct error *wrong)
@@ -246,8 +248,8 @@ bool config_read_seed(char text[CONFIG_TEXT_SIZE], struct error *wrong)
     struct text_span host = {text, strcspn(text, "/")};
     bool needs_brackets = is_bare_ipv6(host);
     if (!needs_brackets && !config_is_host(host))
-        return strchr(text, ':') != NULL ? seed_name_parse(text, &seed, wrong)
-                                         : error_set(wrong, "has no valid host");
+        return strchr(text, ':') != nullptr ? seed_name_parse(text, &seed, wrong)
+                                            : error_set(wrong, "has no valid host");
     snprintf(whole, sizeof(whole), needs_brackets ? "[%.*s]:%d%s" : "%.*s:%d%s", (int)host.size,
              host.at, CONFIG_PEER_PORT, text + host.size);
     if (!seed_name_parse(whole, &seed, wrong))
@@ -261,11 +263,11 @@ bool config_read_seeds(const char *text, struct config_list *seeds, struct error
     char word[CONFIG_TEXT_SIZE];
     for (struct text_span next; (next = plain_text_next_word(&text)).size > 0;) {
         snprintf(word, sizeof(word), "%.*s", (int)next.size, next.at);
-        bool is_item_end = strchr(",;\r\n", text[strspn(text, " \t\"'")]) != NULL;
+        bool is_item_end = strchr(",;\r\n", text[strspn(text, " \t\"'")]) != nullptr;
         if (!is_item_end && (strcmp(word, "seed") == 0 || strcmp(word, "--seed") == 0))
             continue; // copied with the value, from a file, a command or the log
         // Any word of a sentence is a valid host name.
-        if (!is_item_end && strpbrk(word, ".:/") == NULL)
+        if (!is_item_end && strpbrk(word, ".:/") == nullptr)
             return error_set(wrong, "has a word that is no valid host: separate seeds with commas");
         if (!config_read_seed(word, wrong))
             return false;
@@ -294,7 +296,7 @@ bool config_check_host(const char *value, struct error *wrong)
     uint16_t port;
     if (!host_port_parse(text_span_of(value), host, &port, wrong))
         return false;
-    return strchr(host, ':') == NULL || error_set(wrong, "is an IPv6 address");
+    return strchr(host, ':') == nullptr || error_set(wrong, "is an IPv6 address");
 }
 
 bool config_check_contact(const char *value, struct error *wrong)

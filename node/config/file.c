@@ -33,7 +33,7 @@ static bool fail_line(struct ini_source *source, struct text_span line, const ch
 static bool is_section(const char *name)
 {
     const struct config_row *row;
-    for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
+    for (size_t i = 0; (row = config_row(i)) != nullptr; i++) {
         if (plain_text_is_same_name(row->section, name))
             return true;
     }
@@ -48,9 +48,9 @@ static const struct config_row *find_row(struct ini_source *source, const char *
     char name[2 * NAME_SIZE];
     snprintf(name, sizeof(name), "%s-%s", source->section, key);
     const struct config_row *whole = config_row_find(key), *joined = config_row_find(name);
-    if (joined == NULL)
-        return is_section(source->section) ? whole : NULL;
-    if (whole != NULL && joined->section[0] == '\0')
+    if (joined == nullptr)
+        return is_section(source->section) ? whole : nullptr;
+    if (whole != nullptr && joined->section[0] == '\0')
         config_reader_warn(source->reader,
                            "%s:%u: \"%s\" below [%s] sets %s; write that name, or move the line "
                            "above the first section to set %s",
@@ -67,7 +67,7 @@ static bool is_meant(const struct ini_source *source, const char *key, const str
                       plain_text_is_same_name(row->name, source->section);
     const char *dash = strrchr(row->name, '-');
     bool has_urls = row->kind == CONFIG_URLS || row->kind == CONFIG_RECEIVERS;
-    return is_related && ((dash != NULL && plain_text_is_same_name(dash + 1, key)) ||
+    return is_related && ((dash != nullptr && plain_text_is_same_name(dash + 1, key)) ||
                           (has_urls && plain_text_is_same_name("url", key)));
 }
 
@@ -76,7 +76,7 @@ static void list_elsewhere(const char *key, char out[NAME_SIZE])
 {
     const struct config_row *row;
     out[0] = '\0';
-    for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
+    for (size_t i = 0; (row = config_row(i)) != nullptr; i++) {
         size_t size = strlen(out);
         if (row->section[0] != '\0' &&
             plain_text_is_same_name(row->name + strlen(row->section) + 1, key))
@@ -90,22 +90,22 @@ static bool fail_key(struct ini_source *source, const char *key, const char *whe
     const char *section = source->section;
     const struct config_row *row;
     snprintf(name, sizeof(name), "%s%s%s", section, section[0] == '\0' ? "" : "-", key);
-    if (config_row_find(key) != NULL)
+    if (config_row_find(key) != nullptr)
         return config_reader_fail(source->reader,
                                   "%s: unknown setting (%s); [%s] is not a section: remove that "
                                   "line, or move \"%s\" above it",
                                   name, where, section, key);
-    if (daemon_setting_advice(key) != NULL)
+    if (daemon_setting_advice(key) != nullptr)
         return config_reader_unknown(source->reader, key, where);
     if (daemon_setting_is_network(section))
         return config_reader_fail(source->reader,
                                   "%s: unknown setting (%s); [%s] is a section of the full node's "
                                   "configuration, not of shoal's: remove it with its lines",
                                   key, where, section);
-    if (config_topic_find(name) != NULL || daemon_setting_advice(name) != NULL)
+    if (config_topic_find(name) != nullptr || daemon_setting_advice(name) != nullptr)
         return config_reader_unknown(source->reader, name, where);
     list_elsewhere(key, meant);
-    for (size_t i = 0; section[0] != '\0' && (row = config_row(i)) != NULL; i++) {
+    for (size_t i = 0; section[0] != '\0' && (row = config_row(i)) != nullptr; i++) {
         if (is_meant(source, key, row))
             snprintf(meant, sizeof(meant), "\"%s\"", row->name);
     }
@@ -114,8 +114,9 @@ static bool fail_key(struct ini_source *source, const char *key, const char *whe
                                   name, where, meant);
     // A misspelt whole name, such as "notfy" below [stratum].
     const struct config_row *to_name = config_row_nearest(name), *to_key = config_row_nearest(key);
-    bool is_whole = to_key != NULL && (to_name == NULL || text_distance(key, to_key->name) <
-                                                              text_distance(name, to_name->name));
+    bool is_whole = to_key != nullptr &&
+                    (to_name == nullptr ||
+                     text_distance(key, to_key->name) < text_distance(name, to_name->name));
     return config_reader_unknown(source->reader, is_whole ? key : name, where);
 }
 
@@ -138,14 +139,14 @@ static bool begins_line(struct ini_source *source, struct text_span text)
 {
     char name[NAME_SIZE];
     size_t first = text.at[0] == '[', end = first;
-    while (end < text.size && strchr("]=:", text.at[end]) == NULL)
+    while (end < text.size && strchr("]=:", text.at[end]) == nullptr)
         end++;
     struct text_span word = plain_text_trim((struct text_span){text.at + first, end - first});
     snprintf(name, sizeof(name), "%.*s", (int)word.size, word.at);
     if (end == text.size || text.at[end] == ']')
         return end < text.size && first == 1 && word.size > 0 && is_section(name);
     return (text.at[end] == '=' || (end + 1 < text.size && text.at[end + 1] == ' ')) &&
-           find_row(source, name) != NULL;
+           find_row(source, name) != nullptr;
 }
 
 static bool has_joined_line(struct ini_source *source, struct text_span value)
@@ -165,13 +166,13 @@ static bool set_value(struct ini_source *source, const char *key, struct text_sp
     struct text_span value = plain_text_cut_comment(text, &is_quoted);
     const struct config_row *row = find_row(source, key);
     snprintf(where, sizeof(where), "%s:%u", source->path, source->line);
-    if (row == NULL && source->reader->layer == CONFIG_LAYER_SETUP)
+    if (row == nullptr && source->reader->layer == CONFIG_LAYER_SETUP)
         return source->reader->skips_later_keys ||
                config_reader_fail(source->reader,
                                   "%s: unknown setting (%s); if a later release has saved it, "
                                   "delete that line or restore a backup of this release",
                                   key, where);
-    if (row == NULL)
+    if (row == nullptr)
         return fail_key(source, key, where);
     if (strcmp(row->name, "config") == 0)
         return fail_line(source, text, "config: cannot be set in the file itself");
@@ -190,7 +191,7 @@ static bool set_value(struct ini_source *source, const char *key, struct text_sp
                          "ambiguous \" #\" or \" ;\": put the value in quotes, or the comment on "
                          "its own line");
     value = plain_text_trim(value);
-    bool is_one_text = is_quoted && memchr(value.at + 1, value.at[0], value.size - 2) == NULL;
+    bool is_one_text = is_quoted && memchr(value.at + 1, value.at[0], value.size - 2) == nullptr;
     if (!is_one_text && source->reader->layer == CONFIG_LAYER_FILE &&
         has_joined_line(source, value))
         return fail_line(source, text,
@@ -209,7 +210,7 @@ static bool read_line(struct ini_source *source, struct text_span line)
     line = plain_text_trim(line);
     while (line.size > 0 && line.at[0] == '[') {
         const char *end = memchr(line.at, ']', line.size);
-        if (end == NULL)
+        if (end == nullptr)
             return fail_line(source, line, "\"[\" without \"]\"; write sections as [name]");
         struct text_span name =
             plain_text_trim((struct text_span){line.at + 1, (size_t)(end - line.at - 1)});

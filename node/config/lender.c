@@ -28,10 +28,10 @@ static bool is_label(struct text_span word)
 static bool read_id(struct text_span word, struct hash256 *id)
 {
     const char *at = memchr(word.at, '@', word.size);
-    const char *begin = word.at, *end = at != NULL ? at : word.at + word.size;
-    while (begin < end && strchr("<[(`", *begin) != NULL)
+    const char *begin = word.at, *end = at != nullptr ? at : word.at + word.size;
+    while (begin < end && strchr("<[(`", *begin) != nullptr)
         begin++;
-    while (end > begin && strchr(">])`.", end[-1]) != NULL)
+    while (end > begin && strchr(">])`.", end[-1]) != nullptr)
         end--;
     return hex_decode(begin, (size_t)(end - begin), id->bytes, sizeof(id->bytes));
 }
@@ -66,7 +66,7 @@ static bool add_maker(struct text_span text, struct config_list *lenders, struct
         return error_set(wrong, "cannot be read: %s", refusal.text);
     return error_set(
         wrong, "%s",
-        memchr(text.at, '.', text.size) != NULL || memchr(text.at, ':', text.size) != NULL
+        memchr(text.at, '.', text.size) != nullptr || memchr(text.at, ':', text.size) != nullptr
             ? "is an address or a seed line, which does not contain the node id"
             : "has a word that is not a whole node id of 64 hex digits, nor an invitation");
 }

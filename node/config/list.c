@@ -22,14 +22,14 @@ static config_check *const item_checks[] = {
     [CONFIG_ADDRESSES] = config_check_address, [CONFIG_SOCKETS] = config_check_socket,
     [CONFIG_PUBLICS] = config_check_public,    [CONFIG_HOSTS] = config_check_host,
     [CONFIG_ORIGINS] = config_check_origin,    [CONFIG_RECEIVERS] = check_receiver,
-    [CONFIG_POOLS] = config_check_pool,        [CONFIG_FORM] = NULL,
+    [CONFIG_POOLS] = config_check_pool,        [CONFIG_FORM] = nullptr,
 };
 
 bool config_row_is_list(const struct config_row *row)
 {
     return row->kind == CONFIG_TEXTS || row->kind == CONFIG_NAMES || row->kind == CONFIG_URLS ||
            row->kind == CONFIG_SEEDS || row->kind == CONFIG_LENDERS ||
-           item_checks[row->kind] != NULL;
+           item_checks[row->kind] != nullptr;
 }
 
 void config_row_clear_list(const struct config_row *row, struct config *config)
@@ -71,7 +71,7 @@ static bool add_item(const struct config_row *row, struct text_span item, struct
     if (row->kind == CONFIG_URLS && !config_read_daemon(text, wrong))
         return false;
     config_check *check = item_checks[row->kind];
-    if (check != NULL && !check(text, wrong))
+    if (check != nullptr && !check(text, wrong))
         return false;
     (*list.count)++;
     return true;

@@ -13,7 +13,7 @@ struct config_reader {
     struct config *config;
     struct error *error; // the first error is kept
     enum config_layer layer;
-    const char *setup_path; // NULL: CONFIG_SETUP_FILE in the data directory
+    const char *setup_path; // nullptr: CONFIG_SETUP_FILE in the data directory
     bool skips_later_keys;  // an unknown key of CONFIG_SETUP_FILE is no error
     bool skips_damage;      // see config_read_for_restore
     struct error ambiguous; // message about the first ambiguous number

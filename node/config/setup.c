@@ -43,7 +43,7 @@ void config_setup_write(const struct config *setup, const char *data, struct buf
     snprintf(placed->data, sizeof(placed->data), "%s", data);
     write_text(out, "# Values that were set in a browser or restored from a backup. The "
                     "configuration file,\n# environment variables and flags override them.\n");
-    for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
+    for (size_t i = 0; (row = config_row(i)) != nullptr; i++) {
         if (setup->given[i] != CONFIG_LAYER_SETUP)
             continue;
         write_format(out, "%s = \"", row->name);

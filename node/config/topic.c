@@ -50,7 +50,7 @@ const struct config_topic config_topics[] = {
 
 static bool has_word(const char *text, const char *word)
 {
-    for (const char *at = text; (at = strstr(at, word)) != NULL; at++) {
+    for (const char *at = text; (at = strstr(at, word)) != nullptr; at++) {
         char after = at[strlen(word)];
         if ((at == text || at[-1] == '-') && (after < 'a' || after > 'z'))
             return true;
@@ -62,12 +62,12 @@ const struct config_topic *config_topic_find(const char *typed)
 {
     char plain[64];
     plain_text_name(typed, plain);
-    for (const struct config_topic *topic = config_topics; topic->name != NULL; topic++) {
+    for (const struct config_topic *topic = config_topics; topic->name != nullptr; topic++) {
         bool is_named = has_word(plain, topic->name);
-        for (const char *const *other = topic->other_names; *other != NULL; other++)
+        for (const char *const *other = topic->other_names; *other != nullptr; other++)
             is_named = is_named || has_word(plain, *other);
         if (is_named)
             return topic;
     }
-    return NULL;
+    return nullptr;
 }

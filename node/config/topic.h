@@ -6,17 +6,17 @@
 
 struct config_topic {
     const char *name;
-    const char *other_names[8]; // ends with NULL
+    const char *other_names[8]; // ends with nullptr
     const char *hint;           // follows a semicolon in an error message
     // These three have the same format as in struct command.
     const char *meaning, *description, *examples;
-    const char *settings[6]; // ends with NULL
+    const char *settings[6]; // ends with nullptr
 };
 
 // Ends with a row without a name.
 extern const struct config_topic config_topics[];
 
-// The topic whose name is in the text as a whole word: "Tor", "fallback_url". NULL if there is
+// The topic whose name is in the text as a whole word: "Tor", "fallback_url". nullptr if there is
 // none.
 const struct config_topic *config_topic_find(const char *typed);
 

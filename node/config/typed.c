@@ -29,7 +29,7 @@ bool typed_daemon_url(char url[CONFIG_TEXT_SIZE], const char *user, const char *
         return true;
     // A URL has = only behind its scheme or its user, so a line such as rpcconnect=HOST is not a
     // URL.
-    if (url[strcspn(url, "=:/")] == '=' && daemon_setting_advice(url) != NULL)
+    if (url[strcspn(url, "=:/")] == '=' && daemon_setting_advice(url) != nullptr)
         return error_set(problem,
                          "This is a line of the full node's own configuration. Write the URL as "
                          "http://192.168.1.20:8332, with the values of rpcconnect and rpcport.");
@@ -65,7 +65,7 @@ bool typed_seeds(const char *text, struct config_list *seeds, struct error *prob
 {
     char word[CONFIG_TEXT_SIZE];
     struct error wrong;
-    char mark = strchr(text, '/') != NULL ? '/' : ':';
+    char mark = strchr(text, '/') != nullptr ? '/' : ':';
     memset(seeds, 0, sizeof(*seeds));
     if (config_read_seeds(text, seeds, &wrong))
         return true;
@@ -73,7 +73,7 @@ bool typed_seeds(const char *text, struct config_list *seeds, struct error *prob
         return error_set(problem, TOO_MANY_SEEDS);
     memset(seeds, 0, sizeof(*seeds));
     while (typed_next_word(&text, word)) {
-        if (strchr(word, mark) == NULL || !config_read_seed(word, &wrong))
+        if (strchr(word, mark) == nullptr || !config_read_seed(word, &wrong))
             continue;
         if (seeds->count == CONFIG_LIST_MAX)
             return error_set(problem, TOO_MANY_SEEDS);
@@ -86,11 +86,11 @@ bool typed_seeds(const char *text, struct config_list *seeds, struct error *prob
                      wrong.text);
 }
 
-// The digits of "3333" or ":3333"; NULL for any other word.
+// The digits of "3333" or ":3333"; nullptr for any other word.
 static const char *port_digits(const char *word)
 {
     word += word[0] == ':' ? 1 : 0;
-    return word[0] != '\0' && word[strspn(word, "0123456789")] == '\0' ? word : NULL;
+    return word[0] != '\0' && word[strspn(word, "0123456789")] == '\0' ? word : nullptr;
 }
 
 // Puts the port behind the host, where a slash or an #option may follow.
@@ -99,7 +99,7 @@ static bool add_port(char pool[CONFIG_TEXT_SIZE], const char *digits, struct err
     char whole[CONFIG_TEXT_SIZE];
     const struct text_span address = url_split(pool).address;
     const char *end = address.at + address.size, *colon = memrchr(address.at, ':', address.size);
-    if (colon == NULL || end[-1] == ']')
+    if (colon == nullptr || end[-1] == ']')
         colon = end;
     if (end - colon > 1)
         return url_part_is((struct text_span){colon + 1, (size_t)(end - colon - 1)}, digits) ||
@@ -115,7 +115,7 @@ static bool add_port(char pool[CONFIG_TEXT_SIZE], const char *digits, struct err
 static bool continues_address(const char *pool, const char *word)
 {
     const char *slashes = strstr(pool, "//");
-    return word[0] == ':' || word[0] == '/' || (slashes != NULL && slashes[2] == '\0');
+    return word[0] == ':' || word[0] == '/' || (slashes != nullptr && slashes[2] == '\0');
 }
 
 static bool add_pool_word(struct config_list *pools, const char *word, struct error *problem)
@@ -126,7 +126,7 @@ static bool add_pool_word(struct config_list *pools, const char *word, struct er
         size_t size = strlen(last);
         if (strcasecmp(word, "port") == 0 || strcasecmp(word, "port:") == 0)
             return true;
-        if (digits != NULL)
+        if (digits != nullptr)
             return add_port(last, digits, problem);
         if (continues_address(last, word) && size + strlen(word) < CONFIG_TEXT_SIZE) {
             memcpy(last + size, word, strlen(word) + 1);
@@ -144,7 +144,7 @@ bool typed_pools(const char *text, const char *port, struct config_list *pools,
 {
     char word[CONFIG_TEXT_SIZE];
     memset(pools, 0, sizeof(*pools));
-    if (port[0] != '\0' && port_digits(port) == NULL)
+    if (port[0] != '\0' && port_digits(port) == nullptr)
         return error_set(problem, "The port must be a number, such as 3333.");
     while (typed_next_word(&text, word)) {
         if (!add_pool_word(pools, word, problem))

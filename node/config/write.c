@@ -126,7 +126,7 @@ void config_row_write_help(const struct config_row *row, struct buffer *out)
         write_format(out, " Must be %s.", row->range);
     if (row->is_required && row->default_text[0] == '\0')
         write_text(out, " Required.");
-    else if (row->zero_means != NULL)
+    else if (row->zero_means != nullptr)
         write_format(out, " Default: %s (%s).", row->default_text, row->zero_means);
     else if (row->default_text[0] != '\0')
         write_format(out, " Default: %s.", row->default_text);

@@ -8,7 +8,7 @@
 #include "node/io/net/tls.h"
 
 struct certificate_files {
-    struct tls_identity *identity; // NULL without TLS, or with an error
+    struct tls_identity *identity; // nullptr without TLS, or with an error
     struct error error;            // empty if there is none
 };
 

@@ -17,14 +17,14 @@ static void count(struct crashes *crashes, struct now now)
     struct error ignored;
     snprintf(path, sizeof(path), "%s/chain/crashes", crashes->data);
     FILE *file = fopen(path, "re");
-    if (file != NULL) {
+    if (file != nullptr) {
         text[fread(text, 1, sizeof(text) - 1, file)] = '\0';
         fclose(file);
     }
     // A machine without a battery starts in the past after a power cut.
     int64_t now_s = wall_seconds(now.wall),
             age_s = llabs(now_s - (uint32_t)strtoul(text, &rest, 10));
-    crashes->count = age_s < SERIES_S ? (unsigned)strtoul(rest, NULL, 10) : 0;
+    crashes->count = age_s < SERIES_S ? (unsigned)strtoul(rest, nullptr, 10) : 0;
     crashes->end_at = mono_after(now.mono, 1000 * (SERIES_S - (crashes->is_new ? 0 : age_s)));
     if (!crashes->is_new)
         return;
@@ -48,7 +48,7 @@ static void remove_mark(void *path, struct net_call *)
 
 void crashes_close(struct crashes *crashes, bool has_ended)
 {
-    if (crashes->data == NULL)
+    if (crashes->data == nullptr)
         return;
     char *path = memory_new(1, PRIVATE_FILE_PATH_SIZE);
     snprintf(path, PRIVATE_FILE_PATH_SIZE, MARK_FORMAT, crashes->data);
@@ -57,7 +57,7 @@ void crashes_close(struct crashes *crashes, bool has_ended)
     const struct net_task task = {.run = remove_mark, .free_data = free, .data = path};
     bool is_submitted = has_ended && net_lane_submit(lane, &task);
     if (has_ended && !is_submitted) // a start can fail for lack of threads
-        remove_mark(path, NULL);
+        remove_mark(path, nullptr);
     if (!is_submitted)
         free(path);
     (void)net_lane_wait(lane, REMOVAL_MS);

@@ -11,7 +11,7 @@
     "crash, and run \"sudo journalctl -k -g oom\"."
 
 struct crashes {
-    const char *data;        // borrowed; NULL before crashes_open
+    const char *data;        // borrowed; nullptr before crashes_open
     int mark;                // start_mark.h
     bool is_new;             // the previous run has crashed
     unsigned count;          // of crashes with less than a day between them

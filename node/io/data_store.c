@@ -137,11 +137,11 @@ static bool open_file(struct data_store *data, const struct data_store_options *
     if (!pool_earlier_take_store(data->folder, &options->pool->id, &is_taken))
         return fail_rename(data->folder, error);
     data->store = store_lmdb_open(lmdb, error);
-    if (data->store != NULL)
+    if (data->store != nullptr)
         data_store_log_notices(data);
     else if (is_taken) // put it aside again, or the node could not return to the previous pool
         (void)pool_earlier_keep_store(data->folder, &options->pool->id);
-    return data->store != NULL;
+    return data->store != nullptr;
 }
 
 // If the open store belongs to another pool, puts it aside and opens the store of the configured
@@ -170,7 +170,7 @@ static bool change_pool(struct data_store *data, const struct data_store_options
     if (has_pool && !pool_carried_save(data->store, data->folder, error))
         return false;
     (void)store_close(data->store);
-    data->store = NULL;
+    data->store = nullptr;
     data->lost_tables = 0; // the intake reads the damage records of the old store
     set_marker(data, DATA_STORE_CHANGING_FILE, true);
     if (!pool_earlier_keep_store(data->folder, &stored))
@@ -206,7 +206,7 @@ bool data_store_open(struct data_store *data, const struct data_store_options *o
     data->folder = folder;
     data->wake = net_wake_new(options->loop, options->woken, options->context);
     error_set(error, "%s", shortage_text(EMFILE));
-    if (data->wake == NULL || !data_store_make_folder(folder, error) || !may_use(path, error))
+    if (data->wake == nullptr || !data_store_make_folder(folder, error) || !may_use(path, error))
         return false;
     struct store_lmdb_options lmdb = {
         .path = path, .wake = wake_loop, .context = data->wake, .lock = options->lock};
@@ -244,7 +244,7 @@ void data_store_close(struct data_store *data)
 {
     struct error reason;
     // The last commit may be the first that finds the disk full, or the first that finds room.
-    if (data->store != NULL && !store_settle(data->store, LOOK_MS))
+    if (data->store != nullptr && !store_settle(data->store, LOOK_MS))
         data_store_follow_health(data);
     if (!store_close_with_reason(data->store, &reason))
         log_event(data->log, LOG_ERROR, "store", "stopped with unsaved data",

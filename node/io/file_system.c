@@ -15,7 +15,7 @@ bool file_system_check(const char *data, struct error *error)
     if (file < 0)
         return true;
     unlink(name.sun_path);
-    void *map = mmap(NULL, 1, PROT_READ, MAP_SHARED, file, 0);
+    void *map = mmap(nullptr, 1, PROT_READ, MAP_SHARED, file, 0);
     int code = map == MAP_FAILED ? errno : munmap(map, 1);
     close(file);
     file = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -23,6 +23,6 @@ bool file_system_check(const char *data, struct error *error)
         code = errno == EPERM ? EOPNOTSUPP : errno; // see mknod(2)
     unlink(name.sun_path);
     close(file);
-    return shortage_text_of_file(code) == NULL ||
+    return shortage_text_of_file(code) == nullptr ||
            error_set(error, "cannot use %s: %s", data, shortage_text_of_file(code));
 }

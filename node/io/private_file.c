@@ -48,7 +48,7 @@ static bool make_private(int file, const struct stat *status, const char *path, 
 {
     struct stat named;
     char mode[8];
-    if (log == NULL || !log_wants(log, LOG_ERROR) || status->st_uid != geteuid() ||
+    if (log == nullptr || !log_wants(log, LOG_ERROR) || status->st_uid != geteuid() ||
         lstat(path, &named) != 0 || !S_ISREG(named.st_mode) || named.st_dev != status->st_dev ||
         named.st_ino != status->st_ino || fchmod(file, status->st_mode & 0700) != 0)
         return false;
@@ -120,8 +120,8 @@ static void sync_directory(const char *path)
 {
     char folder[PRIVATE_FILE_PATH_SIZE];
     const char *end = strrchr(path, '/');
-    int size = end == NULL ? 1 : end == path ? 1 : (int)(end - path);
-    snprintf(folder, sizeof(folder), "%.*s", size, end == NULL ? "." : path);
+    int size = end == nullptr ? 1 : end == path ? 1 : (int)(end - path);
+    snprintf(folder, sizeof(folder), "%.*s", size, end == nullptr ? "." : path);
     int directory = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (directory < 0)
         return;

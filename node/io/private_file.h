@@ -19,8 +19,8 @@ enum private_file {
 
 // Appends the file to `out`, which fails if the file exceeds its limit. If other users have
 // access, removes their permissions and logs a warning. Fails instead if the path is a link, if the
-// file belongs to another user, or if the log is NULL or silent. holds: names the content for that
-// error, such as "this node's keys".
+// file belongs to another user, or if the log is nullptr or silent. holds: names the content for
+// that error, such as "this node's keys".
 enum private_file private_file_read(const char *path, const char *holds, struct log *log,
                                     struct buffer *out, struct error *error);
 

@@ -14,7 +14,7 @@ static bool is_current(const char *path, const char *proxy)
     struct error ignored;
     struct buffer text = buffer_init(CONFIG_TEXT_SIZE);
     bool is_same =
-        private_file_read(path, "the proxy", NULL, &text, &ignored) == PRIVATE_FILE_READ &&
+        private_file_read(path, "the proxy", nullptr, &text, &ignored) == PRIVATE_FILE_READ &&
         text.size == strlen(proxy) && memcmp(text.data, proxy, text.size) == 0;
     secret_clear(&text);
     return is_same;

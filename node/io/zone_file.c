@@ -22,7 +22,7 @@ static struct zone_path database(void)
 {
     struct zone_path path;
     const char *folder = getenv("TZDIR");
-    if (folder == NULL || folder[0] == '\0')
+    if (folder == nullptr || folder[0] == '\0')
         bundle_choose(DATABASE, "zoneinfo", path.text, sizeof(path.text) - ZONE_NAME_SIZE);
     else
         snprintf(path.text, sizeof(path.text) - ZONE_NAME_SIZE, "%s", folder);
@@ -40,12 +40,12 @@ static bool is_entry(const char *entry, const char *wanted)
 static bool descend(struct zone_path *path, const char *wanted)
 {
     DIR *folder = opendir(path->text);
-    if (folder == NULL)
+    if (folder == nullptr)
         return false;
     const struct dirent *entry = readdir(folder);
-    while (entry != NULL && !is_entry(entry->d_name, wanted))
+    while (entry != nullptr && !is_entry(entry->d_name, wanted))
         entry = readdir(folder);
-    bool is_found = entry != NULL;
+    bool is_found = entry != nullptr;
     size_t size = strlen(path->text);
     if (is_found) {
         path->text[size] = '/';
@@ -61,9 +61,9 @@ static bool find(const char *name, struct zone_path *path)
     if (strlen(name) >= sizeof(parts))
         return false;
     memcpy(parts, name, strlen(name) + 1);
-    for (char *space = parts; (space = strchr(space, ' ')) != NULL;) // "America/New York"
+    for (char *space = parts; (space = strchr(space, ' ')) != nullptr;) // "America/New York"
         *space = '_';
-    for (char *remainder = parts; remainder != NULL;) {
+    for (char *remainder = parts; remainder != nullptr;) {
         if (!descend(path, strsep(&remainder, "/")))
             return false;
     }

@@ -132,13 +132,13 @@ const char *clock_advice(const struct clock_view *view)
 static void find_blocks(const struct node_clock *clock, const struct block_template *newest,
                         struct clock_evidence *evidence)
 {
-    if (newest == NULL)
+    if (newest == nullptr)
         return;
     const struct header_chain *headers = sharechain_headers(clock->core->sharechain);
     const struct header_node *block = block_template_is_borrowed(newest)
                                           ? header_chain_best(headers)
                                           : header_chain_find(headers, &newest->prev);
-    if (block != NULL) {
+    if (block != nullptr) {
         evidence->median_time = block->median_time;
         evidence->block_time = block->time;
         evidence->stays_slow = block->pace.stays_slow;
@@ -190,7 +190,7 @@ const char *clock_refuses_work(struct node_clock *clock, const struct block_temp
     clock->is_solo = is_solo;
     clock_view(clock, newest, &view);
     if (!view.is_refused)
-        return NULL; // an earlier caller may still display the last reason
+        return nullptr; // an earlier caller may still display the last reason
     clock->refused = view;
     return clock->refused.text;
 }

@@ -59,10 +59,10 @@ struct clock_evidence {
 
 void clock_check(struct node_clock *clock, const struct clock_evidence *evidence, struct now now,
                  struct clock_view *view);
-// newest: the latest template, or NULL.
+// newest: the latest template, or nullptr.
 void clock_view(struct node_clock *clock, const struct block_template *newest,
                 struct clock_view *view);
-// Reason why this clock allows no work; NULL if it does. The text is valid as long as the node.
+// Reason why this clock allows no work; nullptr if it does. The text is valid as long as the node.
 const char *clock_refuses_work(struct node_clock *clock, const struct block_template *newest,
                                bool is_solo);
 // Unix time of the block that this template builds on; 0 if it is unknown.

@@ -76,7 +76,7 @@ void firsts_follow(struct firsts *firsts, const struct node_work *work)
         unsigned worked = coin == COIN_AUX ? FIRST_AUX_DAEMON : FIRST_DAEMON;
         if (stall_judge(backend) != SYNC_NONE)
             reached |= sync;
-        if (backend != NULL)
+        if (backend != nullptr)
             backend_set_first_sync(backend, (reached & (sync | worked)) == sync);
     }
     if (swarm_has_had_peers(work->swarm))

@@ -27,7 +27,7 @@ struct hasher {
     size_t threads;
     size_t batch_size;            // as many headers as SIMD hashes at once
     size_t batches_count;         // in the lane
-    struct header_batch *filling; // NULL if no header waits outside the lane
+    struct header_batch *filling; // nullptr if no header waits outside the lane
 };
 
 size_t hasher_threads(struct net_loop *loop)
@@ -56,7 +56,7 @@ struct hasher *hasher_new(struct net_loop *loop, enum pow_kind pow, hasher_done 
 
 void hasher_free(struct hasher *hasher)
 {
-    if (hasher == NULL)
+    if (hasher == nullptr)
         return;
     (void)net_lane_free(hasher->lane, NET_LANE_FOREVER);
     for (size_t i = 0; i < hasher->threads; i++)
@@ -79,7 +79,7 @@ static void on_batch_done(void *context, void *data);
 static void submit_if_due(struct hasher *hasher)
 {
     struct header_batch *batch = hasher->filling;
-    if (batch == NULL ||
+    if (batch == nullptr ||
         (batch->count < hasher->batch_size && hasher->batches_count >= hasher->threads))
         return;
     const struct net_task task = {.run = run_batch,
@@ -90,7 +90,7 @@ static void submit_if_due(struct hasher *hasher)
                                   .load = batch->count};
     if (!net_lane_submit(hasher->lane, &task))
         return;
-    hasher->filling = NULL;
+    hasher->filling = nullptr;
     hasher->batches_count++;
 }
 
@@ -109,7 +109,7 @@ static void on_batch_done(void *context, void *data)
 void hasher_add(struct hasher *hasher, uint64_t token, const uint8_t header[HEADER_SIZE])
 {
     submit_if_due(hasher); // makes room if the lane has refused a full batch
-    if (hasher->filling == NULL) {
+    if (hasher->filling == nullptr) {
         hasher->filling = memory_new(1, sizeof(*hasher->filling));
         hasher->filling->memories = hasher->memories;
     }

@@ -114,7 +114,7 @@ static struct backend_events daemon_events(struct mining *mining, enum coin coin
         return events;
     events.headers_context = &mining->work;
     // With MWEB no block can be made without a template.
-    events.tip_changed = mining->core->pool->chain->has_mweb ? NULL : work_tip_changed;
+    events.tip_changed = mining->core->pool->chain->has_mweb ? nullptr : work_tip_changed;
     events.headers_arrived = work_headers_arrived;
     events.has_header = work_has_header;
     events.headers_finished = work_headers_finished;
@@ -271,16 +271,16 @@ static void follow_tip(struct mining *mining, struct now now)
 {
     const struct block_template *newest = mining->work.block_template;
     const struct header_chain *headers = sharechain_headers(mining->core->sharechain);
-    if (newest == NULL)
+    if (newest == nullptr)
         return;
     const struct header_node *tip = block_template_is_borrowed(newest)
                                         ? header_chain_best(headers)
                                         : header_chain_find(headers, &newest->prev);
-    if (tip == NULL)
+    if (tip == nullptr)
         return;
     // A block that was found here has the time of this clock, and so says nothing about it.
     const struct ledger_block *block = ledger_find(mining->books->ledger, COIN_OWN, &tip->id);
-    if (block == NULL || !block_is_found_here(block))
+    if (block == nullptr || !block_is_found_here(block))
         tip_ages_follow(&mining->tip_ages, tip->height, tip->time, now);
     else
         tip_ages_follow_clock(&mining->tip_ages, now);
@@ -296,8 +296,8 @@ static void follow_line(struct mining *mining, struct now now)
         .spacing_s = mining->core->pool->chain->spacing,
         .level = header_level(best),
         .is_own_block =
-            ledger_find(mining->books->ledger, COIN_OWN, &best->id) != NULL ||
-            blocks_handed_find(&mining->coins[COIN_OWN].blocks.handed, &best->id) != NULL};
+            ledger_find(mining->books->ledger, COIN_OWN, &best->id) != nullptr ||
+            blocks_handed_find(&mining->coins[COIN_OWN].blocks.handed, &best->id) != nullptr};
     line_doubt_follow(&mining->doubt, &evidence, now.mono);
     // A first node has no members whose links it could push out. That of a site may have some.
     if (swarm_is_first_node(mining->swarm) && !config_is_site(mining->core->config))
@@ -316,11 +316,11 @@ static void follow_plan(struct mining *mining, struct now now)
         if (blocks_take_rejection(&of->blocks))
             self_check_soon(of->check, now);
         self_check_turn_ended(of->check, now);
-        lender_turn_ended(of->lender, work->plan.coins[coin].may_lend ? of->sources.own : NULL,
+        lender_turn_ended(of->lender, work->plan.coins[coin].may_lend ? of->sources.own : nullptr,
                           now);
     }
     // In a live upgrade, the earlier process writes to the store until the books are opened.
-    bool has_books = mining->books->ledger != NULL;
+    bool has_books = mining->books->ledger != nullptr;
     if (has_books) {
         follow_tip(mining, now);
         follow_line(mining, now);
@@ -341,7 +341,7 @@ static void poll_headers(struct mining *mining, struct now now)
 {
     const struct coin_mining *of = &mining->coins[COIN_OWN];
     const struct chain_behind *behind = &of->daemons.behind;
-    bool is_still = of->sources.own != NULL && !hash_is_zero(&behind->tip) &&
+    bool is_still = of->sources.own != nullptr && !hash_is_zero(&behind->tip) &&
                     mono_is_due(mono_after(behind->tip_at, STILL_MS), now);
     if (is_still || blocks_need_headers(&of->blocks))
         swarm_poll_headers(mining->swarm, now);

@@ -41,7 +41,8 @@ void own_credit_share_checked(struct own_credit *credit,
                               const struct stratum_checked_share *checked)
 {
     // A session that has closed has no payout, and may have been a guest's.
-    if (!checked->is_own || !checked->is_grain || checked->share == NULL || checked->payout == NULL)
+    if (!checked->is_own || !checked->is_grain || checked->share == nullptr ||
+        checked->payout == nullptr)
         return;
     struct hash256 id = header_id(checked->share->header);
     credit_watch_add(&credit->watch, checked->is_guest ? CREDIT_GUESTS : CREDIT_OWNER, &id);

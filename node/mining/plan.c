@@ -69,24 +69,24 @@
 
 static const struct {
     const char *code;
-    const char *text; // NULL: the facts have it
+    const char *text; // nullptr: the facts have it
 } reasons[REASONS_COUNT] = {
     [REASON_STARTING] = {"starting", "waiting for the first block template of a full node"},
     [REASON_DRAINED] = {"drained", "drained by the operator"},
-    [REASON_CLOCK] = {"clock", NULL},
+    [REASON_CLOCK] = {"clock", nullptr},
     [REASON_REFUSED] = {"work_refused", "the full node refuses the blocks of this node"},
     [REASON_NOT_CREDITED] = {"not_credited", "the pool has not credited the work of this node"},
-    [REASON_NOT_SYNCED] = {"not_synced", NULL},
+    [REASON_NOT_SYNCED] = {"not_synced", nullptr},
     [REASON_NO_DAEMON] = {"no_daemon", "no working full node"},
     [REASON_NO_LENDER] = {"no_lender", "no working full node, and no peer lends a template"},
     [REASON_DISK] = {"disk", "the disk is full"},
     [REASON_NO_WINDOW] = {"no_window", "the node lacks old shares that the payouts depend on"},
-    [REASON_NO_JOBS] = {"no_jobs", NULL},
+    [REASON_NO_JOBS] = {"no_jobs", nullptr},
     [REASON_DISAGREES] = {"daemon_disagrees",
                           "the full node and this release disagree about the upgrade: update both"},
     [REASON_BEHIND] = {"daemon_behind", "the full node does not get new blocks"},
     [REASON_OLD_TIPS] = {"old_tips", "new blocks look old"},
-    [REASON_ALONE] = {"alone", NULL},
+    [REASON_ALONE] = {"alone", nullptr},
     [REASON_IN_DOUBT] = {"in_doubt", "the node has lost its last peer on the internet"},
     [REASON_NO_AUX] = {"no_aux_work", "the full node for merged mining provides no work"},
     [REASON_AUX_BEHIND] = {"aux_daemon_behind",
@@ -195,7 +195,7 @@ static enum work_reason find_stop(const struct work_facts *facts, const struct w
     const struct coin_plan *own = &plan->coins[COIN_OWN];
     if (facts->is_drained)
         return REASON_DRAINED;
-    if (facts->wrong_clock != NULL)
+    if (facts->wrong_clock != nullptr)
         return REASON_CLOCK;
     if (facts->coins[COIN_OWN].is_refused && !own->is_mined)
         return REASON_REFUSED;
@@ -204,7 +204,7 @@ static enum work_reason find_stop(const struct work_facts *facts, const struct w
                           own->seeks_peers && !is_working(&facts->coins[COIN_OWN]);
     bool may_be_alone =
         facts->coins[COIN_OWN].disagrees || (plan_is_alone(facts) && !awaits_members);
-    if (facts->not_synced != NULL && !may_be_alone)
+    if (facts->not_synced != nullptr && !may_be_alone)
         return REASON_NOT_SYNCED;
     if (!own->is_mined && own->seeks_peers)
         return REASON_NO_LENDER;
@@ -215,12 +215,12 @@ static enum work_reason find_stop(const struct work_facts *facts, const struct w
         return REASON_BEHIND;
     if (facts->is_disk_full && facts->is_site)
         return REASON_DISK;
-    return facts->no_jobs != NULL ? REASON_NO_JOBS : REASONS_COUNT;
+    return facts->no_jobs != nullptr ? REASON_NO_JOBS : REASONS_COUNT;
 }
 
 bool plan_is_alone(const struct work_facts *facts)
 {
-    return facts->not_synced != NULL && (facts->is_built_in || !facts->is_site);
+    return facts->not_synced != nullptr && (facts->is_built_in || !facts->is_site);
 }
 
 static enum work_reason find_solo_reason(const struct work_facts *facts,
@@ -316,7 +316,7 @@ static void choose_for_both_coins(const struct work_facts *facts, struct work_pl
 
 const char *plan_reason_text(enum work_reason reason, const struct work_facts *facts)
 {
-    if (reasons[reason].text != NULL)
+    if (reasons[reason].text != nullptr)
         return reasons[reason].text;
     if (reason == REASON_CLOCK)
         return facts->wrong_clock;
@@ -346,7 +346,7 @@ bool plan_is_solo(const struct work_facts *facts)
 const char *plan_solo_text(const struct work_facts *facts)
 {
     enum work_reason reason = plan_choose(facts).solo_reason;
-    return reason == REASONS_COUNT ? NULL : reasons[reason].text;
+    return reason == REASONS_COUNT ? nullptr : reasons[reason].text;
 }
 
 bool plan_moves_alike(const struct work_plan *a, const struct work_plan *b)

@@ -64,7 +64,7 @@ struct work_facts {
     bool is_built_in;  // of the pool
     bool is_site;      // as config_is_site
     bool is_sync_long; // the sync will outlast the wait for a fall-back pool
-    // Each of these is the cause in words, or NULL if it does not apply.
+    // Each of these is the cause in words, or nullptr if it does not apply.
     const char *wrong_clock;
     const char *not_synced;
     const char *no_jobs; // the last attempt to make jobs of the chosen template has failed
@@ -140,7 +140,8 @@ bool plan_has_late_blocks(const struct coin_facts *facts);
 bool plan_moves_alike(const struct work_plan *a, const struct work_plan *b);
 // The public name of a reason: "daemon_behind". It never changes.
 const char *plan_reason_code(enum work_reason reason);
-// Why the node's jobs are solo, as a static text. NULL if they are not, or the node is only alone.
+// Why the node's jobs are solo, as a static text. nullptr if they are not, or the node is only
+// alone.
 const char *plan_solo_text(const struct work_facts *facts);
 const char *plan_reason_text(enum work_reason reason, const struct work_facts *facts);
 

@@ -80,7 +80,7 @@ void stopwatch_template_seen(struct stopwatch *watch)
 
 void stopwatch_work_made(struct stopwatch *watch, const struct trace_block *new_block)
 {
-    if (new_block != NULL && watch->block_ns != 0) {
+    if (new_block != nullptr && watch->block_ns != 0) {
         struct trace overtaken = watch->sending;
         watch->sending =
             (struct trace){.kind = TRACE_NEW_BLOCK,
@@ -145,7 +145,7 @@ static void settle_finds(struct stopwatch *watch, const struct stopwatch_relay *
             find->trace.first_ns = written_ns;
         if (relay->waiting == 0) {
             find->trace.last_ns = written_ns;
-            find->relay = NULL;
+            find->relay = nullptr;
         }
     }
 }
@@ -192,7 +192,7 @@ static uint64_t find_ended_ns(const struct stopwatch_find *find)
             return 0;
         ended_ns = later(ended_ns, trace->answers[i].at_ns);
     }
-    return find->relay == NULL ? ended_ns : 0;
+    return find->relay == nullptr ? ended_ns : 0;
 }
 
 static void end_find(struct stopwatch *watch, size_t i, uint64_t now_ns)

@@ -46,7 +46,7 @@ struct stopwatch_relay {
 struct stopwatch_find {
     struct trace trace;
     bool is_relay_due;             // its share goes to the peers in this turn
-    struct stopwatch_relay *relay; // NULL unless that share is being relayed
+    struct stopwatch_relay *relay; // nullptr unless that share is being relayed
 };
 
 struct stopwatch {
@@ -77,7 +77,7 @@ void stopwatch_sent(struct stopwatch *watch);
 
 // These four measure a new block. The first two start the measurement, when the daemon reports a
 // tip or a template. Call stopwatch_work_made before stratum_set_work, and stopwatch_work_sent once
-// all miners have their job. new_block is NULL for further work on the same block.
+// all miners have their job. new_block is nullptr for further work on the same block.
 void stopwatch_tip_seen(struct stopwatch *watch);
 void stopwatch_template_seen(struct stopwatch *watch);
 void stopwatch_work_made(struct stopwatch *watch, const struct trace_block *new_block);

@@ -46,11 +46,11 @@ static void count_own(struct node_waste *waste, const struct stratum_share *foun
 {
     const struct node_workbase *base = found->owner;
     const struct mint *mint = base->mint;
-    const struct mint *newest = waste->work->mint != NULL ? waste->work->mint : mint;
+    const struct mint *newest = waste->work->mint != nullptr ? waste->work->mint : mint;
     share.fate = hash_equal(&mint->prev, &newest->prev) ? COUNTED_USEFUL : COUNTED_LATE;
     count(waste, COIN_OWN, share);
     share.fate = mint->aux_work.height >= newest->aux_work.height ? COUNTED_USEFUL : COUNTED_LATE;
-    if (base->aux_template != NULL && found->payee->aux.size > 0)
+    if (base->aux_template != nullptr && found->payee->aux.size > 0)
         count(waste, COIN_AUX, share);
 }
 
@@ -99,7 +99,7 @@ static void count_rejected(struct node_waste *waste, const struct stratum_checke
     if (share.work <= 0)
         return;
     count(waste, COIN_OWN, share);
-    if (miner.has_own_jobs && miner.aux_payout != NULL &&
+    if (miner.has_own_jobs && miner.aux_payout != nullptr &&
         waste->work->plan.coins[COIN_AUX].is_mined)
         count(waste, COIN_AUX, share);
 }
@@ -110,7 +110,7 @@ void waste_share_checked(struct node_waste *waste, const struct stratum_checked_
                                         .work = checked->difficulty,
                                         .is_compared = checked->is_own,
                                         .is_remote = !checked->is_nearby};
-    if (checked->is_guest || checked->payout == NULL) // a closed session may have been a guest's
+    if (checked->is_guest || checked->payout == nullptr) // a closed session may have been a guest's
         return;
     if (checked->verdict != STRATUM_ACCEPTED)
         count_rejected(waste, checked, share);
@@ -154,7 +154,7 @@ void waste_share_became_valid(struct node_waste *waste, const struct new_share *
 
 static const struct header_chain *headers_of(const struct node_waste *waste, enum coin coin)
 {
-    return coin == COIN_AUX ? NULL : sharechain_headers(waste->work->core->sharechain);
+    return coin == COIN_AUX ? nullptr : sharechain_headers(waste->work->core->sharechain);
 }
 
 static void follow_jobs(struct node_waste *waste, enum coin coin, struct seen_block tip)
@@ -179,7 +179,7 @@ static void follow_daemon(struct node_waste *waste, enum coin coin, struct now n
     const struct coin_mining *mining = &waste->work->coins[coin];
     struct coin_waste *of = &waste->coins[coin];
     // A daemon that is down or syncs has a problem of its own.
-    if (mining->sources.own == NULL || mining->sources.has_failed_since) {
+    if (mining->sources.own == nullptr || mining->sources.has_failed_since) {
         block_delay_interrupt(&of->daemon);
         return;
     }
@@ -198,13 +198,13 @@ void waste_turn_ended(struct node_waste *waste, struct now now)
     const struct node_work *work = waste->work;
     const struct mint *mint = work->mint;
     const struct header_node *best = header_chain_best(headers_of(waste, COIN_OWN));
-    if (mint != NULL)
+    if (mint != nullptr)
         follow_jobs(waste, COIN_OWN, (struct seen_block){mint->prev, mint->height - 1});
-    if (mint != NULL && mint->aux_work.height > 0)
+    if (mint != nullptr && mint->aux_work.height > 0)
         follow_jobs(waste, COIN_AUX, aux_tip_of(&mint->aux_work));
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
         follow_daemon(waste, coin, now);
     note_block(waste, COIN_OWN, (struct seen_block){best->id, best->height});
-    if (work->merged->block_template != NULL)
+    if (work->merged->block_template != nullptr)
         note_block(waste, COIN_AUX, tip_of(work->merged->block_template));
 }

@@ -27,9 +27,9 @@ struct notify;
 // Room for the configured receivers, and as many again that operators have added before.
 #define NOTIFY_RECEIVERS_MAX (2 * CONFIG_NOTIFY_MAX + 1)
 
-// All pointers are borrowed. NULL if the system lacks resources, or if the store cannot be read.
+// All pointers are borrowed. nullptr if the system lacks resources, or if the store cannot be read.
 struct notify *notify_new(const struct notify_options *options, struct error *error);
-void notify_free(struct notify *notify); // NULL is allowed
+void notify_free(struct notify *notify); // nullptr is allowed
 // Applies the keys `notify`, `notify-program` and `notify-away`. config stays borrowed, for the
 // dashboard's address, the node's name and the secret of topics.
 void notify_configure(struct notify *notify, const struct config *config);

@@ -9,13 +9,13 @@
 #include "node/base/json/json.h"
 #include "node/client/access_client.h"
 
-// Creates the data directory if it is missing. NULL with an error.
+// Creates the data directory if it is missing. nullptr with an error.
 static struct access_client *open_client(const char *data, struct error *error)
 {
     if (mkdir(data, 0700) == 0 || errno == EEXIST)
         return access_client_open(data, error);
     error_set(error, "cannot create the data directory \"%.300s\": %s", data, strerror(errno));
-    return NULL;
+    return nullptr;
 }
 
 static bool find_account(struct access_client *client, const char *name, bool *exists,
@@ -23,10 +23,10 @@ static bool find_account(struct access_client *client, const char *name, bool *e
 {
     access_client_request(client, "accounts");
     struct json *answer = access_client_answer(client, error);
-    if (answer == NULL)
+    if (answer == nullptr)
         return false;
     struct json_value account = json_first(json_get(json_root(answer), "accounts"));
-    while (name != NULL && json_exists(account) &&
+    while (name != nullptr && json_exists(account) &&
            !json_text_equals(json_get(account, "name"), name))
         account = json_next(account);
     *exists = json_exists(account);
@@ -37,7 +37,7 @@ static bool find_account(struct access_client *client, const char *name, bool *e
 bool setup_account_exists(const char *data, const char *name, bool *exists, struct error *error)
 {
     struct access_client *client = open_client(data, error);
-    bool is_known = client != NULL && find_account(client, name, exists, error);
+    bool is_known = client != nullptr && find_account(client, name, exists, error);
     access_client_close(client);
     return is_known;
 }
@@ -46,10 +46,10 @@ bool setup_account_set(const char *data, const char *name, const char *password,
                        struct error *error)
 {
     struct password_job job = {.is_right = false};
-    struct json *answer = NULL;
+    struct json *answer = nullptr;
     bool exists = false;
     struct access_client *client = open_client(data, error);
-    if (client != NULL && find_account(client, name, &exists, error)) {
+    if (client != nullptr && find_account(client, name, &exists, error)) {
         snprintf(job.fresh, sizeof(job.fresh), "%s", password);
         password_job_run(&job);
         error_set(error, "out of memory");
@@ -65,7 +65,7 @@ bool setup_account_set(const char *data, const char *name, const char *password,
         json_free(answer);
     }
     access_client_close(client);
-    return answer != NULL;
+    return answer != nullptr;
 }
 
 // The page always asks for a password. If the node has an account, an empty one changes nothing.
@@ -74,8 +74,8 @@ static bool edit(struct settings_change *change)
     char name[SETTINGS_TEXT_SIZE], password[SETTINGS_TEXT_SIZE];
     struct error error;
     bool exists, is_right = true;
-    if (!setup_account_exists(change->running.data, NULL, &exists, &error))
-        return settings_fail(change, NULL, error.text);
+    if (!setup_account_exists(change->running.data, nullptr, &exists, &error))
+        return settings_fail(change, nullptr, error.text);
     settings_member_plain(change, "account", name);
     settings_member(change, "account_password", password);
     const char *wrong = password_wrong(password);
@@ -84,7 +84,7 @@ static bool edit(struct settings_change *change)
     if (is_wanted && (!access_name_is_right(name) || strcmp(name, ACCESS_LOCAL_NAME) == 0))
         is_right = settings_fail(change, "account",
                                  "Choose a name of small letters and digits, such as admin.");
-    if (is_wanted && wrong != NULL)
+    if (is_wanted && wrong != nullptr)
         is_right = settings_refuse(change, 400, "account_password", "The password %s.", wrong);
     return is_right;
 }
@@ -98,7 +98,7 @@ bool setup_account_save(struct settings_change *change)
     bool is_saved =
         password[0] == '\0' || setup_account_set(change->running.data, name, password, &error);
     explicit_bzero(password, sizeof(password));
-    return is_saved || settings_fail(change, NULL, error.text);
+    return is_saved || settings_fail(change, nullptr, error.text);
 }
 
-const struct settings_card setup_account_card = {"account", edit, NULL};
+const struct settings_card setup_account_card = {"account", edit, nullptr};

@@ -5,7 +5,7 @@
 #include "node/api/settings/settings.h"
 #include "node/base/error.h"
 
-// Both create the data directory if it is missing. False with an error. A NULL name matches any
+// Both create the data directory if it is missing. False with an error. A nullptr name matches any
 // account.
 bool setup_account_exists(const char *data, const char *name, bool *exists, struct error *error);
 // Creates an account with the role admin. Changes the password if the account exists.

@@ -39,12 +39,12 @@ struct setup_notice *setup_notice_open(const char *data, const char *url, const 
     if (notice->file >= 0)
         close(notice->file);
     free(notice);
-    return NULL;
+    return nullptr;
 }
 
 void setup_notice_close(struct setup_notice *notice)
 {
-    if (notice == NULL)
+    if (notice == nullptr)
         return;
     unlink(notice->path);
     close(notice->file);

@@ -101,7 +101,7 @@ static void answer_task(struct setup *setup, enum setup_task_kind kind,
     struct setup_task *task =
         setup_task_new(kind, &setup->start, (struct text_span){request->body, request->body_size},
                        net_loop_now(setup->loop).wall);
-    if (task == NULL) {
+    if (task == nullptr) {
         setup_task_refuse("The request is not valid JSON.", reply);
         return;
     }
@@ -241,7 +241,7 @@ static bool choose_code(struct setup *setup, char shown[CODE_SIZE + 2])
 static const char *refuse_restore(void *context)
 {
     const struct setup *setup = context;
-    return setup->is_complete ? "The setup has ended. Restore the backup in Settings." : NULL;
+    return setup->is_complete ? "The setup has ended. Restore the backup in Settings." : nullptr;
 }
 
 static void on_restored(void *context)
@@ -265,7 +265,7 @@ static void open_restore(struct setup *setup, const char *address)
                                                                    .context = setup});
 }
 
-// NULL with an error.
+// nullptr with an error.
 static struct http_server *open_server(struct setup *setup, const char *address,
                                        struct tls_identity *identity, struct error *error)
 {
@@ -273,7 +273,7 @@ static struct http_server *open_server(struct setup *setup, const char *address,
     struct http_server_options options = {
         .address = address,
         .identity = identity,
-        .is_home_only = identity == NULL && !config->http_plain,
+        .is_home_only = identity == nullptr && !config->http_plain,
         .names_count = config->http_host.count,
         .body_size_max = BODY_SIZE_MAX,
         .reply_size_max = REPLY_SIZE_MAX,
@@ -324,15 +324,15 @@ static bool listen_at(struct setup *setup, const char *code)
     struct error reason;
     choose_address(setup);
     const char *address = setup->served->http_listen;
-    struct certificate_files files = {.identity = NULL};
+    struct certificate_files files = {.identity = nullptr};
     certificate_files_read(&files, config);
-    bool is_secure = files.identity != NULL;
+    bool is_secure = files.identity != nullptr;
     reason = files.error;
     bool is_listening_tried = !error_is_set(&files.error);
     if (is_listening_tried)
         setup->http = open_server(setup, address, files.identity, &reason);
     certificate_files_clear(&files);
-    if (setup->http == NULL) {
+    if (setup->http == nullptr) {
         setup->failure = reason;
         return is_listening_tried && config_error_name_key(config, "http-listen", &setup->failure);
     }
@@ -350,7 +350,7 @@ static bool open_all(struct setup *setup)
 {
     char code[CODE_SIZE + 2];
     setup->loop = net_loop_new();
-    if (setup->loop == NULL || !net_env_init(&setup->env, setup->log) ||
+    if (setup->loop == nullptr || !net_env_init(&setup->env, setup->log) ||
         !net_loop_catch_signals(setup->loop, on_signal, setup))
         return error_set(&setup->failure, "no event loop");
     setup->rate = api_rate_new(&setup->env);
@@ -387,9 +387,9 @@ static bool check_pool(struct setup *setup)
         "This node's data belongs to a pool (%s), but the setting \"pool\" is missing. To "
         "continue there, use an invitation to that pool, or restore \"pool\" and, in a private "
         "pool, \"secret\".%s",
-        stored->chain != NULL ? stored->name : "name unknown",
-        stored->chain != NULL ? " If you choose another pool, the node keeps this one's data."
-                              : "");
+        stored->chain != nullptr ? stored->name : "name unknown",
+        stored->chain != nullptr ? " If you choose another pool, the node keeps this one's data."
+                                 : "");
     log_event(setup->log, LOG_WARN, "setup", "pool setting lost",
               LOG_TEXT("what_to_do", setup->start.warning.text));
     return true;

@@ -25,7 +25,7 @@ static void write_block_work(struct json_writer *writer, const struct trial_daem
     struct pool pool;
     double difficulty = found->state.difficulty;
     int64_t height = found->state.height;
-    if (found->state.is_syncing && found->chain != NULL &&
+    if (found->state.is_syncing && found->chain != nullptr &&
         pool_built_in_find(found->chain->name, &pool) && pool.anchor_height > height) {
         difficulty = anchor_difficulty(&pool);
         height = pool.anchor_height;
@@ -36,11 +36,11 @@ static void write_block_work(struct json_writer *writer, const struct trial_daem
     json_write_i64(writer, "block_work_height", height);
 }
 
-// `chain` is NULL if it is unknown.
+// `chain` is nullptr if it is unknown.
 static void write_product(struct json_writer *writer, const struct chain_params *chain)
 {
-    json_write_text(writer, "product", chain == NULL ? NULL : chain->daemon_product);
-    json_write_text(writer, "product_url", chain == NULL ? NULL : chain->daemon_site);
+    json_write_text(writer, "product", chain == nullptr ? nullptr : chain->daemon_product);
+    json_write_text(writer, "product_url", chain == nullptr ? nullptr : chain->daemon_site);
 }
 
 static void write_coin(struct json_writer *writer, const struct chain_params *chain)
@@ -54,7 +54,7 @@ static void write_coin(struct json_writer *writer, const struct chain_params *ch
 // The second coin of a pool.
 static void write_aux(struct json_writer *writer, const char *name, const struct aux_chain *aux)
 {
-    if (aux == NULL) {
+    if (aux == nullptr) {
         json_write_null(writer, name);
         return;
     }
@@ -64,25 +64,25 @@ static void write_aux(struct json_writer *writer, const char *name, const struct
     json_end_object(writer);
 }
 
-// The first row that has the usual port of this chain. `except` is skipped. NULL: none.
+// The first row that has the usual port of this chain. `except` is skipped. nullptr: none.
 static const struct chain_params *find_by_port(const struct chain_params *chain,
                                                const struct chain_params *except)
 {
     const struct chain_params *row;
-    for (size_t i = 0; (row = chain_params_row(i)) != NULL; i++) {
+    for (size_t i = 0; (row = chain_params_row(i)) != nullptr; i++) {
         if (row != except && row->rpc_port == chain->rpc_port)
             return row;
     }
-    return NULL;
+    return nullptr;
 }
 
-// Returns the daemon's chain, or NULL if it is unknown. If the daemon has not answered, the chain
-// is inferred from its port, unless two chains use that port.
+// Returns the daemon's chain, or nullptr if it is unknown. If the daemon has not answered, the
+// chain is inferred from its port, unless two chains use that port.
 static const struct chain_params *known_chain(const struct trial_daemon *found)
 {
     const struct chain_params *chain = found->chain;
-    bool is_guess = chain != NULL && error_is_set(&found->error);
-    return is_guess && find_by_port(chain, chain) != NULL ? NULL : chain;
+    bool is_guess = chain != nullptr && error_is_set(&found->error);
+    return is_guess && find_by_port(chain, chain) != nullptr ? nullptr : chain;
 }
 
 void setup_survey_write_daemon(struct json_writer *writer, const char *name,
@@ -90,24 +90,25 @@ void setup_survey_write_daemon(struct json_writer *writer, const char *name,
 {
     struct pool public;
     const struct chain_params *known = known_chain(found);
-    bool has_public = found->chain != NULL && pool_built_in_find(found->chain->name, &public);
+    bool has_public = found->chain != nullptr && pool_built_in_find(found->chain->name, &public);
     json_begin_object(writer, name);
     json_write_text(writer, "url", found->url);
     json_write_text(writer, "cookie", found->cookie);
-    json_write_text(writer, "chain", known == NULL ? NULL : known->name);
-    json_write_text(writer, "program", found->chain == NULL ? NULL : found->chain->daemon_name);
+    json_write_text(writer, "chain", known == nullptr ? nullptr : known->name);
+    json_write_text(writer, "program",
+                    found->chain == nullptr ? nullptr : found->chain->daemon_name);
     write_product(writer, known);
     json_write_text(writer, "usual_product",
-                    found->chain == NULL ? NULL : found->chain->daemon_product);
+                    found->chain == nullptr ? nullptr : found->chain->daemon_product);
     json_write_bool(writer, "is_accepted", found->state.is_accepted);
     json_write_i64(writer, "height", found->state.height);
     json_write_bool(writer, "is_syncing", found->state.is_syncing);
     write_block_work(writer, found);
-    if (found->chain != NULL)
+    if (found->chain != nullptr)
         json_write_bool(writer, "needs_lender", !chain_allows_empty_blocks(found->chain));
-    write_aux(writer, "aux", found->chain == NULL ? NULL : aux_chain_usual(found->chain));
-    write_aux(writer, "public_aux", has_public ? public.aux_chain : NULL);
-    json_write_text(writer, "problem", !error_is_set(&found->error) ? NULL : found->error.text);
+    write_aux(writer, "aux", found->chain == nullptr ? nullptr : aux_chain_usual(found->chain));
+    write_aux(writer, "public_aux", has_public ? public.aux_chain : nullptr);
+    json_write_text(writer, "problem", !error_is_set(&found->error) ? nullptr : found->error.text);
     json_end_object(writer);
 }
 
@@ -123,7 +124,7 @@ void setup_survey_write_pool(struct json_writer *writer, const struct pool *pool
     json_write_text(writer, "becomes_public",
                     pool_is_built_in(pool) ? POOL_BUILT_IN_PUBLIC
                     : has_rendezvous       ? INVITATION_RENDEZVOUS_PUBLIC
-                                           : NULL);
+                                           : nullptr);
     json_end_object(writer);
 }
 
@@ -156,26 +157,26 @@ static void write_public(struct json_writer *writer, struct wall_time now)
     struct pool pool;
     json_begin_object(writer, "public");
     json_begin_array(writer, "chains");
-    for (size_t i = 0; pool_built_in_name(i) != NULL; i++)
-        json_write_text(writer, NULL, pool_built_in_name(i));
+    for (size_t i = 0; pool_built_in_name(i) != nullptr; i++)
+        json_write_text(writer, nullptr, pool_built_in_name(i));
     json_end_array(writer);
     // Without a daemon, the chosen pool decides the second coin.
     json_begin_object(writer, "aux");
-    for (size_t i = 0; pool_built_in_name(i) != NULL; i++) {
+    for (size_t i = 0; pool_built_in_name(i) != nullptr; i++) {
         if (pool_built_in_find(pool_built_in_name(i), &pool))
             write_aux(writer, pool_built_in_name(i), pool.aux_chain);
     }
     json_end_object(writer);
     json_begin_object(writer, "coins");
-    for (size_t i = 0; pool_built_in_name(i) != NULL; i++) {
+    for (size_t i = 0; pool_built_in_name(i) != nullptr; i++) {
         if (pool_built_in_find(pool_built_in_name(i), &pool))
             write_public_coin(writer, &pool, now);
     }
     json_end_object(writer);
     json_begin_array(writer, "needs_lender");
-    for (size_t i = 0; pool_built_in_name(i) != NULL; i++) {
+    for (size_t i = 0; pool_built_in_name(i) != nullptr; i++) {
         if (pool_built_in_find(pool_built_in_name(i), &pool) && settings_needs_lender(&pool))
-            json_write_text(writer, NULL, pool_built_in_name(i));
+            json_write_text(writer, nullptr, pool_built_in_name(i));
     }
     json_end_array(writer);
     json_write_text(writer, "becomes_public", POOL_BUILT_IN_PUBLIC);
@@ -193,7 +194,7 @@ static const char *shown_url(const struct config_daemons *daemons)
 static void write_configured(struct json_writer *writer, const struct config *config)
 {
     const struct config_daemons *configured = &config->daemon;
-    struct trial_daemon found = {.chain = NULL};
+    struct trial_daemon found = {.chain = nullptr};
     const struct pool_daemon daemon = {configured->urls.items[0], configured->user,
                                        configured->password, configured->cookie, config->proxy};
     (void)trial_daemon_detect(&daemon, &found);
@@ -212,15 +213,15 @@ static void write_found_at_port(struct json_writer *writer, const struct chain_p
     const struct pool_daemon daemon = {.url = place.url, .cookie_file = place.cookie};
     if (found.state.is_accepted && !trial_daemon_detect(&daemon, &found))
         found.chain = usual;
-    setup_survey_write_daemon(writer, NULL, &found);
+    setup_survey_write_daemon(writer, nullptr, &found);
 }
 
 static void write_found(struct json_writer *writer, const char *data)
 {
     const struct chain_params *chain;
     json_begin_array(writer, "found");
-    for (size_t i = 0; (chain = chain_params_row(i)) != NULL; i++) {
-        if (find_by_port(chain, NULL) == chain)
+    for (size_t i = 0; (chain = chain_params_row(i)) != nullptr; i++) {
+        if (find_by_port(chain, nullptr) == chain)
             write_found_at_port(writer, chain, data);
     }
     json_end_array(writer);
@@ -232,9 +233,9 @@ static void write_found_aux(struct json_writer *writer, const struct config *con
     struct trial_daemon found;
     json_write_text(writer, "aux_url", shown_url(configured));
     json_begin_array(writer, "found_aux");
-    for (size_t i = 0; configured->urls.count == 0 && aux_chain_row(i) != NULL; i++) {
+    for (size_t i = 0; configured->urls.count == 0 && aux_chain_row(i) != nullptr; i++) {
         if (trial_daemon_find(&aux_chain_row(i)->params, config->data, &found))
-            setup_survey_write_daemon(writer, NULL, &found);
+            setup_survey_write_daemon(writer, nullptr, &found);
     }
     json_end_array(writer);
 }
@@ -244,11 +245,11 @@ static void write_merged(struct json_writer *writer)
 {
     const struct chain_params *chain;
     json_begin_array(writer, "merged");
-    for (size_t i = 0; (chain = chain_params_row(i)) != NULL; i++) {
+    for (size_t i = 0; (chain = chain_params_row(i)) != nullptr; i++) {
         const struct aux_chain *aux = aux_chain_usual(chain);
-        if (aux == NULL || chain->title == NULL)
+        if (aux == nullptr || chain->title == nullptr)
             continue;
-        json_begin_object(writer, NULL);
+        json_begin_object(writer, nullptr);
         json_write_text(writer, "coin", chain->title);
         write_coin(writer, &aux->params);
         json_end_object(writer);
@@ -261,11 +262,11 @@ static void write_locked(struct json_writer *writer, const struct config *config
     const char *key;
     struct error reason;
     json_begin_array(writer, "locked");
-    for (size_t i = 0; (key = settings_key(i)) != NULL; i++) {
+    for (size_t i = 0; (key = settings_key(i)) != nullptr; i++) {
         if (config->given[config_row_index(config_row_find(key))] <= CONFIG_LAYER_SETUP)
             continue;
-        (void)settings_is_locked(config, NULL, key, &reason);
-        json_begin_object(writer, NULL);
+        (void)settings_is_locked(config, nullptr, key, &reason);
+        json_begin_object(writer, nullptr);
         json_write_text(writer, "key", key);
         json_write_text(writer, "reason", reason.text);
         json_end_object(writer);
@@ -312,10 +313,10 @@ static bool has_maker(const struct config *config)
 void setup_survey_write(struct json_writer *writer, const struct config *config,
                         const struct pool *pool, struct wall_time now)
 {
-    if (pool != NULL)
+    if (pool != nullptr)
         setup_survey_write_pool(writer, pool, config->rendezvous == CONFIG_ON);
     json_write_bool(writer, "has_peers", settings_has_way_in(config, pool));
-    json_write_bool(writer, "has_seeds", settings_has_way_in(config, NULL));
+    json_write_bool(writer, "has_seeds", settings_has_way_in(config, nullptr));
     write_proxy(writer, config);
     json_write_bool(writer, "has_secret", config->secret[0] != '\0');
     json_write_bool(writer, "has_rendezvous", config->rendezvous == CONFIG_ON);

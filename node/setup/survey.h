@@ -9,7 +9,7 @@
 #include "node/api/settings/settings.h"
 
 // Writes members of the answer of /setup/find. `config` has the address of the page as http_listen.
-// `pool` is the configured one, or NULL.
+// `pool` is the configured one, or nullptr.
 void setup_survey_write(struct json_writer *writer, const struct config *config,
                         const struct pool *pool, struct wall_time now);
 // These write members that other answers of the setup have, too.

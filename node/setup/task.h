@@ -27,7 +27,7 @@ struct setup_start {
 
 struct setup_task;
 
-// Copies the body. NULL if it is not JSON.
+// Copies the body. nullptr if it is not JSON.
 struct setup_task *setup_task_new(enum setup_task_kind kind, const struct setup_start *start,
                                   struct text_span body, struct wall_time now);
 void setup_task_free(struct setup_task *task); // wipes the passwords

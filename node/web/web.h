@@ -11,11 +11,11 @@ struct web_file {
     const char *content_type;
     const uint8_t *data;
     size_t size;
-    const uint8_t *gzip; // the data in gzip format (RFC 1952); NULL for a PNG file
+    const uint8_t *gzip; // the data in gzip format (RFC 1952); nullptr for a PNG file
     size_t gzip_size;
 };
 
-// File i; NULL past the end.
+// File i; nullptr past the end.
 const struct web_file *web_file_get(size_t i);
 
 #endif

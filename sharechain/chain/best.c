@@ -9,8 +9,8 @@
 
 void sharechain_set_daemon_tip(struct sharechain *chain, const struct header_node *tip)
 {
-    chain->home->daemon_height = tip != NULL ? tip->height : -1;
-    if (tip != NULL)
+    chain->home->daemon_height = tip != nullptr ? tip->height : -1;
+    if (tip != nullptr)
         chain->home->daemon_level = header_level(tip);
 }
 
@@ -58,8 +58,8 @@ bool sharechain_work_at(const struct sharechain *chain, const struct hash256 *id
                         struct level level, struct u256 *work)
 {
     struct link *link = find_entry_link(chain, id);
-    *work = link == NULL ? u256_from_u64(0) : link->work;
-    if (link == NULL)
+    *work = link == nullptr ? u256_from_u64(0) : link->work;
+    if (link == nullptr)
         return hash_equal(id, &chain->pool->id);
     return chain->pool->version < 3 || recent_work(chain, link, level, work);
 }
@@ -86,7 +86,7 @@ bool link_is_better(const struct sharechain *chain, struct link *a, struct link 
 {
     const struct u256 none = u256_from_u64(0);
     int order = compare_work(chain, a, &none, b);
-    if (order != 0 || a->entry == NULL || b->entry == NULL)
+    if (order != 0 || a->entry == nullptr || b->entry == nullptr)
         return order > 0;
     return target_hash_is_lower(&a->entry->id, &b->entry->id);
 }
@@ -100,7 +100,7 @@ bool link_would_be_best(const struct sharechain *chain, struct link *anchor, uin
 }
 
 // Makes `best` the tip, and writes it and its ancestors into the ring buffer best_chain. It stops
-// before `kept`, an ancestor that the ring has already; NULL writes all of them.
+// before `kept`, an ancestor that the ring has already; nullptr writes all of them.
 static void best_set(struct sharechain *chain, struct link *best, const struct link *kept)
 {
     size_t count = (size_t)(best->height - chain->root->height) + 1;
@@ -110,7 +110,7 @@ static void best_set(struct sharechain *chain, struct link *best, const struct l
             chain->best_capacity *= 2;
         chain->best_chain =
             memory_resize(chain->best_chain, chain->best_capacity, sizeof(struct link *));
-        kept = NULL;
+        kept = nullptr;
     }
     for (struct link *link = best; link != kept; link = link->parent)
         chain->best_chain[link->height & (chain->best_capacity - 1)] = link;
@@ -119,7 +119,7 @@ static void best_set(struct sharechain *chain, struct link *best, const struct l
 
 void best_reset(struct sharechain *chain)
 {
-    best_set(chain, chain->root, NULL);
+    best_set(chain, chain->root, nullptr);
 }
 
 void changes_count(struct sharechain *chain, uint32_t depth, bool is_replaced)
@@ -157,6 +157,6 @@ void best_update(struct sharechain *chain, size_t first)
         .id = *link_id(chain, best), .depth = old->height - common->height, .is_own = best->is_own};
     if (chain == chain->home->own)
         changes_count(chain, tip.depth, false);
-    if (!chain->is_loading && chain->events.tip_changed != NULL)
+    if (!chain->is_loading && chain->events.tip_changed != nullptr)
         chain->events.tip_changed(chain->events.context, &tip);
 }

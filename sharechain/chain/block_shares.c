@@ -10,7 +10,7 @@ static void drop_pruned(struct sharechain *chain)
 {
     struct block_shares *list = &chain->block_shares;
     size_t gone = 0;
-    while (gone < list->count && map_find(chain->entries, &list->items[gone].id) == NULL)
+    while (gone < list->count && map_find(chain->entries, &list->items[gone].id) == nullptr)
         gone++;
     if (gone == 0)
         return;
@@ -21,7 +21,7 @@ static void drop_pruned(struct sharechain *chain)
 
 static void keep_whole(struct block_shares *list, const struct copy *copy, enum coin coin)
 {
-    if (list->newest == NULL)
+    if (list->newest == nullptr)
         list->newest = memory_new((size_t)COINS_COUNT * WHOLE_BLOCK_SHARES, sizeof(*list->newest));
     size_t index = (size_t)coin * WHOLE_BLOCK_SHARES +
                    ring_push(&list->newest_rings[coin], WHOLE_BLOCK_SHARES);
@@ -49,9 +49,9 @@ enum found sharechain_block_share(const struct sharechain *chain, const struct h
                                   struct share *share, struct hash256 *pow)
 {
     const struct whole_share *newest = chain->block_shares.newest;
-    if (map_find(chain->entries, id) == NULL)
+    if (map_find(chain->entries, id) == nullptr)
         return FOUND_NO;
-    for (size_t i = 0; newest != NULL && i < (size_t)COINS_COUNT * WHOLE_BLOCK_SHARES; i++) {
+    for (size_t i = 0; newest != nullptr && i < (size_t)COINS_COUNT * WHOLE_BLOCK_SHARES; i++) {
         if (!hash_equal(&newest[i].id, id))
             continue;
         *share = newest[i].share;
@@ -69,7 +69,7 @@ bool sharechain_next_block_share(const struct sharechain *chain, enum coin coin,
         *cursor = list->dropped;
     while (*cursor - list->dropped < list->count) {
         const struct block_share_id *item = &list->items[(*cursor)++ - list->dropped];
-        if (item->is_block[coin] && map_find(chain->entries, &item->id) != NULL) {
+        if (item->is_block[coin] && map_find(chain->entries, &item->id) != nullptr) {
             *id = item->id;
             return true;
         }

@@ -23,7 +23,7 @@ struct block_shares {
     struct block_share_id *items;
     size_t count, capacity;
     uint64_t dropped; // items removed from the front of the list so far
-    // Complete copies of the newest of these shares, or NULL before the first. Each coin has its
+    // Complete copies of the newest of these shares, or nullptr before the first. Each coin has its
     // own WHOLE_BLOCK_SHARES slots, so that auxiliary blocks cannot displace those of the own coin.
     struct whole_share *newest;
     struct ring newest_rings[COINS_COUNT];

@@ -6,7 +6,7 @@
 void breakdown_clear(struct breakdown *breakdown)
 {
     free(breakdown->lines);
-    *breakdown = (struct breakdown){.lines = NULL};
+    *breakdown = (struct breakdown){.lines = nullptr};
 }
 
 void breakdown_tally_clear(struct breakdown_tally *tally)
@@ -18,7 +18,7 @@ void breakdown_tally_clear(struct breakdown_tally *tally)
 bool breakdown_is_possible(const struct sharechain *chain, const struct hash256 *share)
 {
     const struct entry *entry = map_find(chain->entries, share);
-    return entry != NULL && entry->anchor != chain->below &&
+    return entry != nullptr && entry->anchor != chain->below &&
            (entry->is_detached ||
             link_window_is_whole(chain, link_epoch(entry->anchor, entry->prev)));
 }
@@ -41,7 +41,7 @@ static void describe_window(const struct sharechain *chain, struct link *epoch,
 static void add_links(struct breakdown_tally *tally, const struct sharechain *chain,
                       struct link *epoch, uint32_t links_count, size_t credits_max)
 {
-    if (tally->weights == NULL || tally->generation != chain_generation(chain)) {
+    if (tally->weights == nullptr || tally->generation != chain_generation(chain)) {
         breakdown_tally_clear(tally);
         tally->generation = chain_generation(chain);
         tally->weights_count = chain->scripts_count;

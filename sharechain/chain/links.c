@@ -33,7 +33,7 @@ struct link *link_ancestor(struct link *link, uint32_t height)
 {
     assert(height <= link->height);
     while (link->height > height) {
-        if (link->skip != NULL && link->skip->height >= height)
+        if (link->skip != nullptr && link->skip->height >= height)
             link = link->skip;
         else
             link = link->parent;
@@ -53,7 +53,7 @@ struct link *link_common_ancestor(struct link *a, struct link *b)
     else
         b = link_ancestor(b, a->height);
     while (a != b) {
-        if (a->skip != NULL && a->skip != b->skip) { // equal heights: equal skip heights
+        if (a->skip != nullptr && a->skip != b->skip) { // equal heights: equal skip heights
             a = a->skip;
             b = b->skip;
         } else {
@@ -66,8 +66,8 @@ struct link *link_common_ancestor(struct link *a, struct link *b)
 
 struct link *link_last_with_tip_at_most(struct link *link, struct level level)
 {
-    while (level_is_below(level, link_tip_level(link)) && link->parent != NULL) {
-        if (link->skip != NULL && level_is_below(level, link->skip_tip_min))
+    while (level_is_below(level, link_tip_level(link)) && link->parent != nullptr) {
+        if (link->skip != nullptr && level_is_below(level, link->skip_tip_min))
             link = link->skip;
         else
             link = link->parent;
@@ -99,7 +99,7 @@ void link_set_skip(const struct sharechain *chain, struct link *link)
     struct level lowest = link_tip_level(link);
     struct link *at = link->parent;
     while (at != link->skip) {
-        if (at->skip != NULL && at->skip->height >= link->skip->height) {
+        if (at->skip != nullptr && at->skip->height >= link->skip->height) {
             lowest = level_min(lowest, at->skip_tip_min);
             at = at->skip;
         } else {
@@ -136,8 +136,8 @@ static struct link *ancestor_with_credits_after(const struct sharechain *chain, 
     if (u256_compare(&epoch->credits_to, wanted) < 0)
         return link_ancestor(epoch, chain->root->height);
     struct u256 bound = u256_subtract(&epoch->credits_to, wanted);
-    while (u256_compare(&at->credits_to, &bound) > 0 && at->parent != NULL) {
-        if (at->skip != NULL && u256_compare(&at->skip->credits_to, &bound) > 0)
+    while (u256_compare(&at->credits_to, &bound) > 0 && at->parent != nullptr) {
+        if (at->skip != nullptr && u256_compare(&at->skip->credits_to, &bound) > 0)
             at = at->skip;
         else
             at = at->parent;
@@ -145,13 +145,14 @@ static struct link *ancestor_with_credits_after(const struct sharechain *chain, 
     return at;
 }
 
-// Section 8, window of E: the newest link that window_blocks leaves out. NULL if none is present.
+// Section 8, window of E: the newest link that window_blocks leaves out. nullptr if none is
+// present.
 static const struct link *link_beyond_window(const struct sharechain *chain, struct link *epoch)
 {
     struct level too_old =
         level_add(link_tip_level(epoch), -(int64_t)chain->pool->window_blocks - 1);
     const struct link *beyond = link_last_with_tip_at_most(epoch, too_old);
-    return level_is_below(too_old, link_tip_level(beyond)) ? NULL : beyond;
+    return level_is_below(too_old, link_tip_level(beyond)) ? nullptr : beyond;
 }
 
 bool link_window_is_whole(const struct sharechain *chain, struct link *epoch)
@@ -166,17 +167,17 @@ bool link_window_is_whole(const struct sharechain *chain, struct link *epoch)
     if (u256_compare(&known, &wanted) >= 0)
         return true;
     const struct link *beyond = link_beyond_window(chain, epoch);
-    return beyond != NULL && beyond->height >= chain->trust.whole_from;
+    return beyond != nullptr && beyond->height >= chain->trust.whole_from;
 }
 
 uint32_t link_window_low(const struct sharechain *chain, struct link *epoch)
 {
-    if (epoch->parent == NULL)
+    if (epoch->parent == nullptr)
         return epoch->height + 1;
     struct u256 wanted = sharechain_window_wanted(chain, epoch->tip);
     uint32_t low = ancestor_with_credits_after(chain, epoch, &wanted)->height + 1;
     const struct link *beyond = link_beyond_window(chain, epoch);
-    if (beyond != NULL && beyond->height + 1 > low)
+    if (beyond != nullptr && beyond->height + 1 > low)
         low = beyond->height + 1;
     return low;
 }
@@ -205,7 +206,7 @@ struct u256 link_target_of(uint32_t bits)
 
 const struct hash256 *link_id(const struct sharechain *chain, const struct link *link)
 {
-    return link->entry == NULL ? &chain->pool->id : &link->entry->id;
+    return link->entry == nullptr ? &chain->pool->id : &link->entry->id;
 }
 
 // Payout windows.
@@ -327,8 +328,8 @@ void window_move(struct sharechain *chain, struct link *epoch)
         return;
     uint32_t low = link_window_low(chain, epoch);
     struct link *head = window->head;
-    struct link *common = head == NULL ? NULL : link_common_ancestor(head, epoch);
-    bool overlaps = common != NULL && window->low <= common->height && low <= common->height;
+    struct link *common = head == nullptr ? nullptr : link_common_ancestor(head, epoch);
+    bool overlaps = common != nullptr && window->low <= common->height && low <= common->height;
     window->head = epoch;
     if (!overlaps) {
         if (window->capacity > 0)
@@ -353,9 +354,9 @@ static struct payout_plan *window_make_plan(const struct sharechain *chain,
 {
     struct payout_spec spec = payout_spec_of(chain->pool, prev, coin);
     struct payout_weight *weights =
-        memory_resize(NULL, chain->scripts_count, sizeof(struct payout_weight));
+        memory_resize(nullptr, chain->scripts_count, sizeof(struct payout_weight));
     size_t count = 0;
-    for (size_t i = 0; i < chain->scripts_count && epoch->parent != NULL; i++) {
+    for (size_t i = 0; i < chain->scripts_count && epoch->parent != nullptr; i++) {
         if (chain->scripts[i].is_aux != (coin == COIN_AUX) ||
             u256_is_zero(&chain->window.weights[i]))
             continue;
@@ -383,12 +384,12 @@ const struct plan_slot *window_plans(struct sharechain *chain, struct link *epoc
             return &chain->plans[i];
     }
     if (!link_window_is_whole(chain, epoch))
-        return NULL;
+        return nullptr;
     window_move(chain, epoch);
     struct plan_slot made = {
         .epoch = epoch, .prev = prev->id, .plan = window_make_plan(chain, epoch, prev, COIN_OWN)};
     made.is_solo = payout_plan_branch(made.plan) == PAYOUT_EMPTY;
-    if (chain->pool->aux_chain != NULL) {
+    if (chain->pool->aux_chain != nullptr) {
         made.aux_plan = window_make_plan(chain, epoch, prev, COIN_AUX);
         made.is_aux_solo = payout_plan_branch(made.aux_plan) == PAYOUT_EMPTY;
     }

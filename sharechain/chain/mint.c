@@ -72,7 +72,7 @@ static void mint_body(struct sharechain *chain, struct link *anchor, struct mint
     size_t count = 0;
     // In a surge, most mints are just below the best link, and the search would be too slow.
     bool is_side = anchor != chain->best && !mint->is_best_ahead;
-    struct hash256 *ids = mint->is_alone ? NULL : loose_choose(chain, anchor, is_side, &count);
+    struct hash256 *ids = mint->is_alone ? nullptr : loose_choose(chain, anchor, is_side, &count);
     struct buffer bytes = buffer_init(9 + 32 * count);
     body_encode(ids, count, &bytes);
     free(ids);
@@ -134,12 +134,12 @@ static bool mint_plans(struct sharechain *chain, struct link *anchor,
     if (mint->is_detached)
         return true;
     const struct plan_slot *plans = window_plans(chain, link_epoch(anchor, prev), prev);
-    if (plans == NULL)
+    if (plans == nullptr)
         return false;
     mint->is_solo = plans->is_solo;
     mint->is_aux_solo = plans->is_aux_solo;
     mint->plan = payout_plan_hold(plans->plan);
-    if (plans->aux_plan != NULL)
+    if (plans->aux_plan != nullptr)
         mint->aux_plan = payout_plan_hold(plans->aux_plan);
     return true;
 }
@@ -148,10 +148,10 @@ static bool mint_plans(struct sharechain *chain, struct link *anchor,
 // fields are zero (protocol section 9).
 static void mint_aux_work(const struct pool *pool, const struct mint_spec *spec, struct mint *mint)
 {
-    mint->has_aux_work = pool->aux_chain != NULL;
+    mint->has_aux_work = pool->aux_chain != nullptr;
     if (!mint->has_aux_work)
         return;
-    if (spec->aux_work != NULL)
+    if (spec->aux_work != nullptr)
         mint->aux_work = *spec->aux_work;
     else
         mint->aux_work.value = pool->aux_chain->nominal_value;
@@ -196,9 +196,9 @@ static enum mint_result mint_fill(struct sharechain *chain, const struct mint_sp
 enum mint_result sharechain_mint(struct sharechain *chain, const struct mint_spec *spec,
                                  struct mint **result)
 {
-    *result = NULL;
+    *result = nullptr;
     const struct header_node *prev = header_chain_find(chain->headers, &spec->prev);
-    if (prev == NULL)
+    if (prev == nullptr)
         return MINT_PREV_UNKNOWN;
     struct mint *mint = memory_new(1, sizeof(*mint));
     mint->references = 1;
@@ -229,7 +229,7 @@ struct mint *mint_hold(struct mint *mint)
 
 void mint_release(struct mint *mint)
 {
-    if (mint == NULL)
+    if (mint == nullptr)
         return;
     mint->references--;
     if (mint->references > 0)
@@ -255,15 +255,16 @@ size_t mint_outputs(const struct mint *mint, enum coin coin, const struct payee 
 {
     if (coin == COIN_AUX)
         return payout_aux_outputs(mint->aux_plan, mint->aux_work.value,
-                                  payee != NULL ? &payee->aux : NULL, outputs);
+                                  payee != nullptr ? &payee->aux : nullptr, outputs);
     return payout_plan_outputs(mint->plan, mint->coinbase_value,
-                               payee != NULL ? &payee->payout : NULL, outputs);
+                               payee != nullptr ? &payee->payout : nullptr, outputs);
 }
 
-// Room for the outputs of a plan. NULL is the plan of a detached share, which has one.
+// Room for the outputs of a plan. nullptr is the plan of a detached share, which has one.
 static struct coinbase_output *outputs_new(const struct payout_plan *plan)
 {
-    return memory_new(plan != NULL ? payout_plan_count(plan) : 1, sizeof(struct coinbase_output));
+    return memory_new(plan != nullptr ? payout_plan_count(plan) : 1,
+                      sizeof(struct coinbase_output));
 }
 
 void mint_aux_block(const struct mint *mint, const struct payee *payee, struct buffer *coinbase,
@@ -275,12 +276,12 @@ void mint_aux_block(const struct mint *mint, const struct payee *payee, struct b
     free(outputs);
 }
 
-// The commitment in the scriptSig; NULL without an auxiliary chain.
+// The commitment in the scriptSig; nullptr without an auxiliary chain.
 static const uint8_t *aux_of(const struct mint *mint, const struct payee *payee,
                              uint8_t commitment[COINBASE_AUX_SIZE])
 {
     if (!mint->has_aux_work)
-        return NULL;
+        return nullptr;
     uint8_t header[HEADER_SIZE];
     struct buffer coinbase = buffer_init(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
     mint_aux_block(mint, payee, &coinbase, header);
@@ -304,7 +305,7 @@ void mint_write_prefix(const struct mint *mint, const struct payee *payee, struc
         .aux = aux_of(mint, payee, commitment),
         .outputs = outputs,
         .outputs_count = mint_outputs(mint, COIN_OWN, payee, outputs),
-        .witness_commitment = mint->has_witness ? &mint->witness_commitment : NULL,
+        .witness_commitment = mint->has_witness ? &mint->witness_commitment : nullptr,
         .is_final = pace_is_fast(mint->pace, mint->height),
     };
     coinbase_write_prefix(&spec, out);
@@ -400,22 +401,22 @@ static bool restore_plans(struct sharechain *chain, struct mint *mint)
     const struct header_node *prev = header_chain_find(chain->headers, &mint->prev);
     // A release that follows another draft of the fast blocks may have saved another pace. Its jobs
     // then yield no valid share or block.
-    if (prev != NULL && prev->pace.fast_above != mint->pace.fast_above)
+    if (prev != nullptr && prev->pace.fast_above != mint->pace.fast_above)
         return false;
     return mint->is_detached ||
-           (link != NULL && prev != NULL && mint_plans(chain, link, prev, mint));
+           (link != nullptr && prev != nullptr && mint_plans(chain, link, prev, mint));
 }
 
 struct mint *sharechain_mint_restore(struct sharechain *chain, struct codec *codec)
 {
     struct mint *mint = memory_new(1, sizeof(*mint));
-    struct bytes_view body = {NULL, 0};
+    struct bytes_view body = {nullptr, 0};
     mint->references = 1;
     mint_fields(codec, mint, &body);
     mint->info.pool_id = chain->pool->id;
-    if (!codec_is_ok(codec) || body.data == NULL || !restore_plans(chain, mint)) {
+    if (!codec_is_ok(codec) || body.data == nullptr || !restore_plans(chain, mint)) {
         mint_release(mint);
-        return NULL;
+        return nullptr;
     }
     mint->body = memory_copy(body.data, body.size);
     mint->body_size = body.size;

@@ -39,8 +39,8 @@ enum found sharechain_common_height(struct sharechain *chain, const struct locat
     for (size_t i = 0; i < locator->count; i++) {
         *id = locator->ids[i];
         const struct link *link = find_entry_link(chain, id);
-        enum found found = link == NULL ? old_height(chain, id, height) : FOUND_NO;
-        if (link != NULL && link->height <= chain->best->height &&
+        enum found found = link == nullptr ? old_height(chain, id, height) : FOUND_NO;
+        if (link != nullptr && link->height <= chain->best->height &&
             best_at(chain, link->height) == link) {
             *height = link->height;
             found = FOUND_YES;
@@ -60,7 +60,7 @@ enum found sharechain_common_height(struct sharechain *chain, const struct locat
 uint32_t sharechain_fork_height(const struct sharechain *chain, const struct hash256 *id)
 {
     struct link *link = find_entry_link(chain, id);
-    return link == NULL ? 0 : link_common_ancestor(link, chain->best)->height;
+    return link == nullptr ? 0 : link_common_ancestor(link, chain->best)->height;
 }
 
 enum found sharechain_skeletons_from(struct sharechain *chain, uint32_t height, size_t count_max,
@@ -89,7 +89,7 @@ bool sharechain_walk_from(const struct sharechain *chain, const struct hash256 *
     if (hash_equal(id, &chain->pool->id))
         return true;
     const struct link *link = find_entry_link(chain, id);
-    if (link == NULL)
+    if (link == nullptr)
         return false;
     walk->id = *id;
     walk->height = link->height;
@@ -116,7 +116,7 @@ static int compare_loose(const void *a, const void *b)
 
 size_t sharechain_loose_ids(const struct sharechain *chain, struct hash256 *ids, size_t count_max)
 {
-    struct entry **sorted = memory_resize(NULL, chain->loose_count, sizeof(struct entry *));
+    struct entry **sorted = memory_resize(nullptr, chain->loose_count, sizeof(struct entry *));
     size_t count = 0;
     for (size_t i = 0; i < chain->loose_count; i++) {
         if ((uint64_t)chain->loose[i]->anchor->height + chain->pool->horizon >= chain->best->height)

@@ -20,7 +20,7 @@ static void view_link(const struct sharechain *chain, const struct link *link,
         .grains_count = link->grains_count,
         .credits_to = link->credits_to,
     };
-    if (link->parent == NULL)
+    if (link->parent == nullptr)
         return;
     view->anchor = *link_id(chain, link->parent);
     view->credits = u256_subtract(&link->credits_to, &link->parent->credits_to);
@@ -48,9 +48,9 @@ bool sharechain_link(const struct sharechain *chain, const struct hash256 *id,
         return true;
     }
     const struct link *link = find_entry_link(chain, id);
-    if (link != NULL)
+    if (link != nullptr)
         view_link(chain, link, view);
-    return link != NULL;
+    return link != nullptr;
 }
 
 bool sharechain_link_at(const struct sharechain *chain, uint32_t height, struct link_view *view)
@@ -65,7 +65,7 @@ struct u256 sharechain_link_weight(const struct sharechain *chain, const struct 
 {
     const struct link *link = find_entry_link(chain, id);
     struct u256 weight = {};
-    if (link != NULL && link->parent != NULL)
+    if (link != nullptr && link->parent != nullptr)
         weight = entry_weight(chain, link->entry);
     return weight;
 }
@@ -77,23 +77,23 @@ void sharechain_link_credits(const struct sharechain *chain, const struct hash25
                              void *context)
 {
     const struct link *link = find_entry_link(chain, id);
-    for (uint32_t i = 0; link != NULL && i < link->credits_count; i++) {
+    for (uint32_t i = 0; link != nullptr && i < link->credits_count; i++) {
         const struct known_script *known = &chain->scripts[link->credits[i].script];
         if (known->is_aux == (coin == COIN_AUX))
             visit(context, &known->script, &link->credits[i].weight);
     }
 }
 
-// The link of the best chain that credits the share; NULL if there is none.
+// The link of the best chain that credits the share; nullptr if there is none.
 static const struct link *crediting_link(const struct sharechain *chain, const struct entry *entry)
 {
-    if (entry->link != NULL && link_is_ancestor(entry->link, chain->best))
+    if (entry->link != nullptr && link_is_ancestor(entry->link, chain->best))
         return entry->link;
-    for (const struct inclusion *at = entry->inclusions; at != NULL; at = at->next) {
+    for (const struct inclusion *at = entry->inclusions; at != nullptr; at = at->next) {
         if (link_is_ancestor(at->link, chain->best))
             return at->link;
     }
-    return NULL;
+    return nullptr;
 }
 
 // Reads the body of a valid link into `bytes`, which the caller clears.
@@ -117,8 +117,8 @@ static void fill_share_view(const struct sharechain *chain, const struct entry *
         .link_height = entry->anchor->height + 1,
         .pace = entry->prev->pace,
         .is_detached = entry->is_detached,
-        .is_link = entry->link != NULL,
-        .credited_height = link == NULL ? 0 : link->height,
+        .is_link = entry->link != nullptr,
+        .credited_height = link == nullptr ? 0 : link->height,
         .payout_script = chain->scripts[entry->script].script,
     };
     if (entry->aux_script != SCRIPT_NONE)
@@ -130,17 +130,17 @@ bool sharechain_is_credited(const struct sharechain *chain, const struct hash256
                             uint32_t links_max)
 {
     const struct entry *entry = map_find(chain->entries, id);
-    const struct link *link = entry == NULL ? NULL : crediting_link(chain, entry);
-    return link != NULL && (uint64_t)link->height + links_max > chain->best->height;
+    const struct link *link = entry == nullptr ? nullptr : crediting_link(chain, entry);
+    return link != nullptr && (uint64_t)link->height + links_max > chain->best->height;
 }
 
 bool sharechain_share(const struct sharechain *chain, const struct hash256 *id,
                       struct share_view *view)
 {
     const struct entry *entry = map_find(chain->entries, id);
-    if (entry != NULL)
+    if (entry != nullptr)
         fill_share_view(chain, entry, view);
-    return entry != NULL;
+    return entry != nullptr;
 }
 
 // Returns true if the grain was credited late only because links were rare. A pool with far too
@@ -160,10 +160,10 @@ static bool has_lacked_links(const struct pool *pool, const struct entry *grain,
 enum share_credit sharechain_share_credit(const struct sharechain *chain, const struct hash256 *id)
 {
     const struct entry *entry = map_find(chain->entries, id);
-    if (entry == NULL || entry->is_detached)
+    if (entry == nullptr || entry->is_detached)
         return SHARE_CREDIT_LOST;
     const struct link *link = crediting_link(chain, entry);
-    if (link == NULL)
+    if (link == nullptr)
         return grain_is_wanted(chain, entry, chain->best) ? SHARE_CREDIT_PENDING
                                                           : SHARE_CREDIT_LOST;
     bool is_late = link != entry->link && grain_is_late_for_aux(entry, link->tip) &&
@@ -196,7 +196,7 @@ bool sharechain_window(const struct sharechain *chain, const struct hash256 *id,
                        struct window_view *view)
 {
     struct link *link = find_entry_link(chain, id);
-    if (link == NULL || !link_window_is_whole(chain, link))
+    if (link == nullptr || !link_window_is_whole(chain, link))
         return false;
     view_window(chain, link, view);
     return true;
@@ -208,7 +208,7 @@ bool sharechain_window_weights(struct sharechain *chain, const struct hash256 *i
                                void *context)
 {
     struct link *link = find_entry_link(chain, id);
-    if (link == NULL || !link_window_is_whole(chain, link))
+    if (link == nullptr || !link_window_is_whole(chain, link))
         return false;
     window_move(chain, link);
     for (size_t i = 0; i < chain->scripts_count; i++) {
@@ -223,7 +223,7 @@ bool sharechain_share_window(const struct sharechain *chain, const struct hash25
                              struct window_view *view)
 {
     const struct entry *entry = map_find(chain->entries, id);
-    if (entry == NULL)
+    if (entry == nullptr)
         return false;
     struct link *epoch = link_epoch(entry->anchor, entry->prev);
     if (!link_window_is_whole(chain, epoch))
@@ -276,7 +276,7 @@ static bool visit_share(struct browse *browse, const struct entry *entry, uint64
 {
     if (browse->wanted->from != 0 && position > browse->wanted->from)
         return true;
-    if (browse->wanted->script != NULL && entry->script != browse->script)
+    if (browse->wanted->script != nullptr && entry->script != browse->script)
         return true;
     if (browse->count == browse->wanted->count_max) {
         browse->next = position;
@@ -319,12 +319,13 @@ static bool is_before(const void *credit, const void *script)
     return ((const struct credit *)credit)->script < *(const uint32_t *)script;
 }
 
-// Finds a script among a link's credits, which are sorted by script. NULL if it has none.
+// Finds a script among a link's credits, which are sorted by script. nullptr if it has none.
 static const struct credit *find_credit(const struct link *link, uint32_t script)
 {
     size_t i = sorted_index(&script, link->credits, link->credits_count, sizeof(*link->credits),
                             is_before);
-    return i < link->credits_count && link->credits[i].script == script ? &link->credits[i] : NULL;
+    return i < link->credits_count && link->credits[i].script == script ? &link->credits[i]
+                                                                        : nullptr;
 }
 
 // Visits the link's own share and those in its body. FOUND_NO: the page is full.
@@ -342,7 +343,8 @@ static enum found browse_link(struct browse *browse, const struct link *link)
     for (size_t i = 0; found == FOUND_YES && i < body.count && has_room; i++) {
         struct hash256 id = body_id_at(&body, i);
         const struct entry *entry = map_find(chain->entries, &id);
-        has_room = entry == NULL || visit_share(browse, entry, make_position(link->height, i + 1));
+        has_room =
+            entry == nullptr || visit_share(browse, entry, make_position(link->height, i + 1));
     }
     buffer_clear(&bytes);
     if (found == FOUND_LATER)
@@ -355,7 +357,7 @@ enum found sharechain_browse(const struct sharechain *chain, const struct share_
 {
     struct browse browse = {.chain = chain, .wanted = wanted, .visit = visit, .context = context};
     *next = 0;
-    if (wanted->script != NULL && !script_find(chain, wanted->script, false, &browse.script))
+    if (wanted->script != nullptr && !script_find(chain, wanted->script, false, &browse.script))
         return FOUND_NO;
     enum found room = found_if(browse_loose(&browse));
     uint64_t from_height = wanted->from >> POSITION_BITS;
@@ -364,8 +366,8 @@ enum found sharechain_browse(const struct sharechain *chain, const struct share_
         height = (uint32_t)from_height;
     for (; height >= chain->root->height && height > 0 && room == FOUND_YES; height--) {
         const struct link *link = best_at(chain, height);
-        if (wanted->script == NULL || link->entry->script == browse.script ||
-            find_credit(link, browse.script) != NULL)
+        if (wanted->script == nullptr || link->entry->script == browse.script ||
+            find_credit(link, browse.script) != nullptr)
             room = browse_link(&browse, link);
     }
     *next = browse.next;
@@ -396,16 +398,16 @@ bool sharechain_script_weights(struct sharechain *chain, const struct script *sc
     uint32_t index;
     struct link *link = find_link(chain, epoch);
     *weights = (struct script_weights){.loose_count = 0};
-    if (link == NULL || !script_find(chain, script, false, &index))
+    if (link == nullptr || !script_find(chain, script, false, &index))
         return false;
-    if (link->parent != NULL && link_window_is_whole(chain, link)) {
+    if (link->parent != nullptr && link_window_is_whole(chain, link)) {
         window_move(chain, link);
         weights->window = chain->window.weights[index];
     }
     for (uint32_t height = chain->best->height;
          height > link->height && height >= chain->root->height; height--) {
         const struct credit *credit = find_credit(best_at(chain, height), index);
-        if (credit != NULL)
+        if (credit != nullptr)
             weights->credited_after = u256_add(&weights->credited_after, &credit->weight);
     }
     for (size_t i = 0; i < chain->loose_count; i++) {
@@ -442,7 +444,7 @@ static enum found read_share(const struct sharechain *chain, const struct hash25
     struct share share;
     memset(credited, 0, sizeof(*credited));
     enum found found =
-        entry == NULL ? FOUND_NO : sharechain_share_stored(chain, id, &share, &credited->pow);
+        entry == nullptr ? FOUND_NO : sharechain_share_stored(chain, id, &share, &credited->pow);
     if (found != FOUND_YES)
         return found;
     struct header header = header_decode(share.header);
@@ -488,7 +490,7 @@ enum found sharechain_link_shares(const struct sharechain *chain, const struct h
     const struct entry *entry = map_find(chain->entries, id);
     struct credited_share own;
     enum found found =
-        entry == NULL || entry->link == NULL ? FOUND_NO : read_share(chain, id, &own);
+        entry == nullptr || entry->link == nullptr ? FOUND_NO : read_share(chain, id, &own);
     if (found != FOUND_YES)
         return found;
     struct buffer bytes;

@@ -13,13 +13,13 @@ struct descent {
     size_t reads;
 };
 
-// Moves to the parent, and appends the header that was left to `passed` (may be NULL). Returns
+// Moves to the parent, and appends the header that was left to `passed` (may be nullptr). Returns
 // FOUND_NO if that header's record is damaged, or the walk has used up its reads.
 static enum found step_down(struct descent *walk, struct buffer *passed)
 {
     struct header_node stored;
     const struct header_node *node = map_find(walk->chain->cache->nodes, &walk->at.id);
-    if (node == NULL) {
+    if (node == nullptr) {
         enum found found = walk->reads++ < READS_MAX
                                ? header_store_get(walk->chain, &walk->at, &stored)
                                : FOUND_NO;
@@ -27,7 +27,7 @@ static enum found step_down(struct descent *walk, struct buffer *passed)
             return found;
         node = &stored;
     }
-    if (passed != NULL)
+    if (passed != nullptr)
         write_bytes(passed, node->bytes, HEADER_SIZE);
     walk->at = (struct header_ref){node->height - 1, header_prev_of(node->bytes)};
     return FOUND_YES;
@@ -56,7 +56,7 @@ static void mark_down(struct header_chain *chain, struct header_ref from)
     enum found found = FOUND_YES;
     while (found == FOUND_YES && !is_at_fork(&walk)) {
         struct header_ref ref = walk.at;
-        found = step_down(&walk, NULL);
+        found = step_down(&walk, nullptr);
         if (found == FOUND_YES)
             header_index_set_best(chain->index, &ref);
     }
@@ -90,9 +90,9 @@ static enum found descend(const struct header_node *tip, int64_t height, struct 
     if (height > tip->height || height < walk->chain->anchor->height)
         return FOUND_NO;
     const struct header_node *node = header_node_ancestor(tip, height);
-    walk->at = header_ref_of(node != NULL ? node : tip);
+    walk->at = header_ref_of(node != nullptr ? node : tip);
     while (walk->at.height > height && !is_best(walk)) {
-        enum found found = step_down(walk, NULL);
+        enum found found = step_down(walk, nullptr);
         if (found != FOUND_YES)
             return found;
     }
@@ -200,7 +200,7 @@ static bool append_best(const struct header_chain *chain, int64_t first, int64_t
     size_t count = (size_t)(last - first + 1);
     size_t left = count;
     const struct header_node *node = header_node_ancestor(chain->best, last);
-    for (; left > 0 && node != NULL; node = node->parent)
+    for (; left > 0 && node != nullptr; node = node->parent)
         memcpy(out->data + out->size + --left * HEADER_SIZE, node->bytes, HEADER_SIZE);
     if (header_store_read_best(chain, first, left, out) != FOUND_YES)
         return false;
@@ -233,11 +233,11 @@ enum found header_chain_after(const struct header_chain *chain, const struct has
 {
     struct coin_branch branch;
     branch.side = buffer_init(SIZE_MAX);
-    enum found found = trace_branch(chain, wanted != NULL ? wanted : &chain->best->id, &branch);
+    enum found found = trace_branch(chain, wanted != nullptr ? wanted : &chain->best->id, &branch);
     if (found == FOUND_YES) {
         int64_t first = common_height(chain, &branch, locator) + 1;
         // A peer that has descendants of the wanted header has lost it to damage.
-        if (wanted != NULL && first > branch.height && branch.height > chain->anchor->height)
+        if (wanted != nullptr && first > branch.height && branch.height > chain->anchor->height)
             first = branch.height;
         found = append_branch(chain, &branch, first, count_max, out);
     }

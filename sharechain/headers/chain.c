@@ -32,7 +32,7 @@ struct waiting_header {
 static size_t last_times(const struct header_node *node, uint32_t times[MEDIAN_SPAN])
 {
     size_t count = 0;
-    for (; node != NULL && count < MEDIAN_SPAN; node = node->parent) {
+    for (; node != nullptr && count < MEDIAN_SPAN; node = node->parent) {
         size_t at = count++;
         for (; at > 0 && times[at - 1] > node->time; at--)
             times[at] = times[at - 1];
@@ -72,7 +72,7 @@ static uint32_t median_time_bound(const struct header_node *node)
 static const struct header_node *skip_of(const struct header_node *parent)
 {
     const struct header_node *skip = parent->skip;
-    if (skip == NULL || skip->skip == NULL)
+    if (skip == nullptr || skip->skip == nullptr)
         return parent;
     bool are_equal = parent->height - skip->height == skip->height - skip->skip->height;
     return are_equal ? skip->skip : parent;
@@ -80,9 +80,9 @@ static const struct header_node *skip_of(const struct header_node *parent)
 
 const struct header_node *header_node_ancestor(const struct header_node *node, int64_t height)
 {
-    while (node != NULL && node->height > height)
-        node = node->skip != NULL && node->skip->height >= height ? node->skip : node->parent;
-    assert(node == NULL || node->height == height);
+    while (node != nullptr && node->height > height)
+        node = node->skip != nullptr && node->skip->height >= height ? node->skip : node->parent;
+    assert(node == nullptr || node->height == height);
     return node;
 }
 
@@ -94,7 +94,7 @@ bool header_node_leads(const struct header_node *best, const struct header_node 
         return false;
     struct u256 block = target_work(&target);
     uint64_t blocks = (uint64_t)levels * pace_blocks_per_level(node->pace, node->height);
-    struct u256 least = u256_multiply_u64(&block, blocks, NULL);
+    struct u256 least = u256_multiply_u64(&block, blocks, nullptr);
     struct u256 lead = u256_subtract(&best->chainwork, &node->chainwork);
     return u256_compare(&lead, &least) >= 0;
 }
@@ -103,7 +103,7 @@ bool header_node_leads(const struct header_node *best, const struct header_node 
 static void set_period(const struct pool *pool, struct header_node *node)
 {
     const struct header_node *parent = node->parent;
-    if (parent != NULL && node->height % RETARGET_PERIOD != 0) {
+    if (parent != nullptr && node->height % RETARGET_PERIOD != 0) {
         node->period_bits = parent->period_bits;
         node->period_time = parent->period_time;
         node->usual_bits = node->bits == pool->chain->bits_limit ? parent->usual_bits : node->bits;
@@ -114,7 +114,7 @@ static void set_period(const struct pool *pool, struct header_node *node)
     node->period_time = node->time;
     // The very first period has no header before it and is one interval shorter.
     if (pool->chain->retarget_reaches_before && node->height > 0)
-        node->period_time = parent != NULL ? parent->time : pool->anchor_prev_time;
+        node->period_time = parent != nullptr ? parent->time : pool->anchor_prev_time;
 }
 
 static struct header_node *node_new(const uint8_t bytes[HEADER_SIZE], const struct hash256 *id)
@@ -146,7 +146,7 @@ struct header_chain *header_chain_new(const struct env *env, const struct pool *
     chain->pow_memory = pow_memory_new(pool->chain->pow);
     chain->env = env;
     chain->pool = pool;
-    if (events != NULL)
+    if (events != nullptr)
         chain->events = *events;
     chain->cache = header_cache_new(env);
     chain->waiting = map_new(env);
@@ -162,9 +162,9 @@ struct header_chain *header_chain_new(const struct env *env, const struct pool *
 
 void header_chain_free(struct header_chain *chain)
 {
-    if (chain == NULL)
+    if (chain == nullptr)
         return;
-    while (chain->oldest != NULL) {
+    while (chain->oldest != nullptr) {
         struct waiting_header *waiting = chain->oldest;
         chain->oldest = waiting->newer;
         free(waiting);
@@ -241,7 +241,7 @@ static int64_t period_time_min(const struct chain_params *params, const struct h
     if (period == RETARGET_PERIOD)
         return parent->period_time;
     const struct header_node *first = header_node_ancestor(parent, height - (period - 1));
-    return first == NULL ? 0 : first->time;
+    return first == nullptr ? 0 : first->time;
 }
 
 uint32_t header_chain_time_min(const struct header_chain *chain, const struct header_node *parent)
@@ -286,7 +286,7 @@ size_t header_chain_count(const struct header_chain *chain)
 enum verdict header_chain_verdict(const struct header_chain *chain, const struct hash256 *id)
 {
     struct header_ref ref = {.id = *id};
-    if (header_chain_find(chain, id) != NULL ||
+    if (header_chain_find(chain, id) != nullptr ||
         (header_index_find(chain->index, chain->cache->found_from, &ref) &&
          !header_index_is_lost(chain->index, &ref)))
         return VERDICT_VALID;
@@ -366,25 +366,25 @@ static void attach(struct header_chain *chain, const struct header_node *parent,
         if (!chain->is_loading)
             header_branch_switch(chain, best->height);
     }
-    if (chain->events.header_became_good != NULL)
+    if (chain->events.header_became_good != nullptr)
         chain->events.header_became_good(chain->events.context, node);
 }
 
 static void refuse(struct header_chain *chain, const struct hash256 *id)
 {
     hash_set_add(&chain->invalid, id);
-    if (chain->events.header_became_invalid != NULL)
+    if (chain->events.header_became_invalid != nullptr)
         chain->events.header_became_invalid(chain->events.context, id);
 }
 
 static void check(struct header_chain *chain, const struct waiting_header *waiting)
 {
     const struct header_node *parent = map_find(chain->cache->nodes, &waiting->prev);
-    if (parent == NULL) {
+    if (parent == nullptr) {
         refuse(chain, &waiting->id); // its parent is not good
         return;
     }
-    if (map_find(chain->cache->nodes, &waiting->id) != NULL)
+    if (map_find(chain->cache->nodes, &waiting->id) != nullptr)
         return; // its record could be read after all
     struct header_node *node = node_new(waiting->bytes, &waiting->id);
     node->pace = pace_after(chain, parent, node->bits, node->time);
@@ -408,10 +408,10 @@ static void stop_waiting(struct header_chain *chain, struct waiting_header *wait
         if (map_find(chain->children, &waiting->prev) == waiting)
             map_set(chain->children, &waiting->prev, waiting->sibling_next);
     }
-    *(waiting->older != NULL ? &waiting->older->newer : &chain->oldest) = waiting->newer;
-    *(waiting->newer != NULL ? &waiting->newer->older : &chain->newest) = waiting->older;
-    waiting->newer = NULL;
-    waiting->older = NULL;
+    *(waiting->older != nullptr ? &waiting->older->newer : &chain->oldest) = waiting->newer;
+    *(waiting->newer != nullptr ? &waiting->newer->older : &chain->newest) = waiting->older;
+    waiting->newer = nullptr;
+    waiting->older = nullptr;
 }
 
 static void start_waiting(struct header_chain *chain, struct waiting_header *waiting)
@@ -423,7 +423,7 @@ static void start_waiting(struct header_chain *chain, struct waiting_header *wai
     }
     map_set(chain->waiting, &waiting->id, waiting);
     struct waiting_header *first = map_find(chain->children, &waiting->prev);
-    if (first == NULL) {
+    if (first == nullptr) {
         waiting->sibling_next = waiting;
         waiting->sibling_previous = waiting;
         map_set(chain->children, &waiting->prev, waiting);
@@ -434,7 +434,7 @@ static void start_waiting(struct header_chain *chain, struct waiting_header *wai
         first->sibling_previous = waiting;
     }
     waiting->older = chain->newest;
-    *(chain->newest != NULL ? &chain->newest->newer : &chain->oldest) = waiting;
+    *(chain->newest != nullptr ? &chain->newest->newer : &chain->oldest) = waiting;
     chain->newest = waiting;
 }
 
@@ -443,10 +443,10 @@ static void start_waiting(struct header_chain *chain, struct waiting_header *wai
 static void settle(struct header_chain *chain, struct waiting_header *first)
 {
     struct waiting_header *last = first;
-    while (first != NULL) {
+    while (first != nullptr) {
         check(chain, first);
         struct waiting_header *child;
-        while ((child = map_find(chain->children, &first->id)) != NULL) {
+        while ((child = map_find(chain->children, &first->id)) != nullptr) {
             stop_waiting(chain, child);
             last->newer = child;
             last = child;
@@ -463,8 +463,9 @@ static bool is_known(const struct header_chain *chain, const struct hash256 *id,
 {
     const struct header_node *parent = map_find(chain->cache->nodes, prev);
     struct header_ref ref = {.id = *id};
-    return header_index_find(chain->index, parent != NULL ? parent->height + 1 : 0, &ref) &&
-           (!header_index_is_lost(chain->index, &ref) || map_find(chain->cache->nodes, id) != NULL);
+    return header_index_find(chain->index, parent != nullptr ? parent->height + 1 : 0, &ref) &&
+           (!header_index_is_lost(chain->index, &ref) ||
+            map_find(chain->cache->nodes, id) != nullptr);
 }
 
 enum verdict header_chain_add(struct header_chain *chain, const uint8_t bytes[HEADER_SIZE],
@@ -482,15 +483,15 @@ enum verdict header_chain_add(struct header_chain *chain, const uint8_t bytes[HE
         return VERDICT_LATER;
     bool can_check = parent == FOUND_YES;
     struct waiting_header *waiting = map_find(chain->waiting, &id);
-    if (!can_check && (waiting != NULL || header_chain_has(chain, &prev)))
+    if (!can_check && (waiting != nullptr || header_chain_has(chain, &prev)))
         return VERDICT_UNKNOWN;
-    if (waiting != NULL)
+    if (waiting != nullptr)
         stop_waiting(chain, waiting);
     else
         waiting = memory_new(1, sizeof(*waiting));
-    *waiting = (struct waiting_header){.id = id, .prev = prev, .has_pow = pow != NULL};
+    *waiting = (struct waiting_header){.id = id, .prev = prev, .has_pow = pow != nullptr};
     memcpy(waiting->bytes, bytes, HEADER_SIZE);
-    if (pow != NULL)
+    if (pow != nullptr)
         waiting->pow = *pow;
     if (!can_check) {
         start_waiting(chain, waiting);

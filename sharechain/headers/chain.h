@@ -33,8 +33,8 @@ struct header_chain;
 // read-only for callers.
 struct header_node {
     struct hash256 id;
-    const struct header_node *parent; // NULL for the anchor header; may be NULL if not recent
-    const struct header_node *skip;   // an ancestor, for logarithmic walks; may be NULL
+    const struct header_node *parent; // nullptr for the anchor header; may be nullptr if not recent
+    const struct header_node *skip;   // an ancestor, for logarithmic walks; may be nullptr
     struct u256 chainwork;            // cumulative work; 0 for the anchor header
     int64_t height;                   // block height
     struct pace pace;                 // of its branch
@@ -67,11 +67,11 @@ struct header_chain_events {
     void (*header_became_invalid)(void *context, const struct hash256 *id);
 };
 
-// `env` and `pool` are borrowed and must outlive the chain. events is copied; NULL: none.
+// `env` and `pool` are borrowed and must outlive the chain. events is copied; nullptr: none.
 struct header_chain *header_chain_new(const struct env *env, const struct pool *pool,
                                       const struct header_chain_events *events);
 void header_chain_free(struct header_chain *chain);
-// Writes good headers to this store from now on. It is borrowed; NULL: all stay in memory.
+// Writes good headers to this store from now on. It is borrowed; nullptr: all stay in memory.
 void header_chain_use_store(struct header_chain *chain, struct store *store);
 // header_chain_load restores all stored headers; call it once, before anything else.
 // header_chain_load_newer adds those that another process has stored since. False if the store
@@ -89,7 +89,7 @@ void header_chain_keep_from(struct header_chain *chain, int64_t height);
 // reorganisation is not in the index yet.
 bool header_chain_has_upkeep(const struct header_chain *chain);
 // Adds a header and returns its verdict. Headers that waited for it are checked in the same call.
-// pow: the header's proof-of-work hash, or NULL to compute it here.
+// pow: the header's proof-of-work hash, or nullptr to compute it here.
 enum verdict header_chain_add(struct header_chain *chain, const uint8_t bytes[HEADER_SIZE],
                               const struct hash256 *pow);
 // The pace that this header has if it is good. Its parent must be good. FOUND_NO: the record of an
@@ -98,12 +98,12 @@ enum found header_chain_pace_of(struct header_chain *chain, const struct header 
                                 struct pace *pace);
 // Does not read the disk. A header below the kept height may count as unknown.
 enum verdict header_chain_verdict(const struct header_chain *chain, const struct hash256 *id);
-// Returns the good header with this id if it is in memory, else NULL. Recent headers, and those
+// Returns the good header with this id if it is in memory, else nullptr. Recent headers, and those
 // that links and shares point to, are always in memory.
 const struct header_node *header_chain_find(const struct header_chain *chain,
                                             const struct hash256 *id);
 // Like header_chain_find, but reads the header from the store if it is not below the kept height.
-// *node is NULL unless it is found.
+// *node is nullptr unless it is found.
 enum found header_chain_read(const struct header_chain *chain, const struct hash256 *id,
                              const struct header_node **node);
 // Like header_chain_read, but also below the kept height. Until the next header_chain_keep_from,
@@ -134,7 +134,7 @@ const struct header_node *header_chain_best(const struct header_chain *chain);
 size_t header_chain_count(const struct header_chain *chain); // good headers
 
 // The ancestor of node, or node itself, at this height. It must be between the heights of anchor
-// and node. NULL if a header on the way is not in memory; the recent ones always are.
+// and node. nullptr if a header on the way is not in memory; the recent ones always are.
 const struct header_node *header_node_ancestor(const struct header_node *node, int64_t height);
 // True if the best header leads node by the work of this many levels. Heights prove less: on
 // testnet4 any peer can add headers of the minimum difficulty.

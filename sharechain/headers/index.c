@@ -76,19 +76,19 @@ static size_t position_of(const struct index_page *page, uint64_t entry)
 static uint64_t *find_entry(const struct header_index *index, const struct header_ref *ref)
 {
     if (ref->height < index->anchor.height || page_number(index, ref->height) >= index->pages_count)
-        return NULL;
+        return nullptr;
     const struct index_page *page = &index->pages[page_number(index, ref->height)];
     uint64_t entry = entry_of(index, ref);
     size_t at = position_of(page, entry);
     bool is_found = at < page->count && page->entries[at] >> OFFSET_SHIFT == entry >> OFFSET_SHIFT;
-    return is_found ? &page->entries[at] : NULL;
+    return is_found ? &page->entries[at] : nullptr;
 }
 
 static struct index_page *append_page(struct header_index *index)
 {
     index->pages = memory_grow(index->pages, index->pages_count, &index->pages_capacity,
                                sizeof(struct index_page));
-    index->pages[index->pages_count] = (struct index_page){.entries = NULL};
+    index->pages[index->pages_count] = (struct index_page){.entries = nullptr};
     return &index->pages[index->pages_count++];
 }
 
@@ -133,7 +133,7 @@ struct header_index *header_index_new(const struct env *env, const struct header
 
 void header_index_free(struct header_index *index)
 {
-    if (index == NULL)
+    if (index == nullptr)
         return;
     drop_pages(index, 0);
     free(index->pages);
@@ -148,7 +148,7 @@ size_t header_index_count(const struct header_index *index)
 void header_index_add(struct header_index *index, const struct header_ref *ref)
 {
     uint64_t *present = find_entry(index, ref);
-    if (present != NULL) {
+    if (present != nullptr) {
         *present &= ~(uint64_t)ENTRY_IS_LOST;
         return;
     }
@@ -191,7 +191,7 @@ bool header_index_find(struct header_index *index, int64_t lowest, struct header
 static bool has_flag(const struct header_index *index, const struct header_ref *ref, uint64_t flag)
 {
     const uint64_t *entry = find_entry(index, ref);
-    return entry != NULL && (*entry & flag) != 0;
+    return entry != nullptr && (*entry & flag) != 0;
 }
 
 bool header_index_is_best(const struct header_index *index, const struct header_ref *ref)
@@ -217,7 +217,7 @@ void header_index_clear_best(struct header_index *index, int64_t height)
 void header_index_set_best(struct header_index *index, const struct header_ref *ref)
 {
     uint64_t *entry = find_entry(index, ref);
-    if (entry == NULL)
+    if (entry == nullptr)
         return;
     const struct index_page *page = change_page(index, ref->height);
     if (page->count > page->heights)
@@ -228,7 +228,7 @@ void header_index_set_best(struct header_index *index, const struct header_ref *
 void header_index_set_lost(struct header_index *index, const struct header_ref *ref)
 {
     uint64_t *entry = find_entry(index, ref);
-    if (entry != NULL)
+    if (entry != nullptr)
         *entry |= ENTRY_IS_LOST;
 }
 
@@ -267,7 +267,7 @@ bool header_index_restore(struct header_index *index, uint32_t number, struct by
 {
     struct reader reader = reader_init(bytes.data, bytes.size);
     const uint8_t *salt = read_view(&reader, SALT_SIZE);
-    if (salt == NULL || !is_whole_page(reader) ||
+    if (salt == nullptr || !is_whole_page(reader) ||
         (number > 0 && (number != index->pages_count || memcmp(salt, index->salt, SALT_SIZE) != 0)))
         return false;
     drop_pages(index, number);

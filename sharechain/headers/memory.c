@@ -42,7 +42,7 @@ static enum found read_from(const struct header_chain *chain, int64_t lowest,
     struct header_ref ref = {.id = *id};
     struct header_node stored;
     *node = header_chain_find(chain, id);
-    if (*node != NULL)
+    if (*node != nullptr)
         return FOUND_YES;
     if (!header_index_find(chain->index, lowest, &ref))
         return FOUND_NO;
@@ -98,7 +98,7 @@ int64_t header_chain_height_of(const struct header_chain *chain, const struct ha
 {
     const struct header_node *node = map_find(chain->cache->nodes, id);
     struct header_ref ref = {.id = *id};
-    if (node != NULL)
+    if (node != nullptr)
         return node->height;
     bool is_stored =
         header_index_find(chain->index, 0, &ref) && !header_index_is_lost(chain->index, &ref);
@@ -119,21 +119,21 @@ bool header_chain_lost(const struct header_chain *chain, struct hash256 *id)
 static bool is_swept(const struct header_chain *chain, const struct header_node *node,
                      int64_t height)
 {
-    return node != NULL && node != chain->anchor && node->height < height;
+    return node != nullptr && node != chain->anchor && node->height < height;
 }
 
 void header_cache_sweep(struct header_chain *chain, int64_t height)
 {
     struct header_cache *cache = chain->cache;
     void *value;
-    for (size_t cursor = 0; (value = map_next(cache->nodes, &cursor)) != NULL;) {
+    for (size_t cursor = 0; (value = map_next(cache->nodes, &cursor)) != nullptr;) {
         struct header_node *node = value;
         if (is_swept(chain, node->parent, height))
-            node->parent = NULL;
+            node->parent = nullptr;
         if (is_swept(chain, node->skip, height))
-            node->skip = NULL;
+            node->skip = nullptr;
     }
-    for (size_t cursor = 0; (value = map_next(cache->nodes, &cursor)) != NULL;) {
+    for (size_t cursor = 0; (value = map_next(cache->nodes, &cursor)) != nullptr;) {
         if (is_swept(chain, value, height))
             free(map_remove_current(cache->nodes, cursor));
     }
@@ -152,7 +152,7 @@ void header_chain_keep_from(struct header_chain *chain, int64_t height)
 {
     struct header_cache *cache = chain->cache;
     int64_t recent = header_recent_height(chain);
-    if (chain->store == NULL)
+    if (chain->store == nullptr)
         return;
     header_branch_resume(chain);
     cache->reads = 0;

@@ -26,7 +26,7 @@ struct header_cache {
 struct header_chain {
     const struct env *env;
     const struct pool *pool;
-    struct store *store; // NULL: none
+    struct store *store; // nullptr: none
     bool is_restoring;   // the header being added is already in the store
     bool is_loading;     // a batch of records is being added; the index marks the best one after it
     bool has_rechecked;  // see header_chain_has_rechecked

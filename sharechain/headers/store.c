@@ -31,7 +31,7 @@ void header_store_key(const struct header_ref *ref, uint8_t key[HEADER_KEY_SIZE]
 
 void header_store_put(const struct header_chain *chain, const struct header_node *node)
 {
-    if (chain->store == NULL || chain->is_restoring)
+    if (chain->store == nullptr || chain->is_restoring)
         return;
     uint8_t key[HEADER_KEY_SIZE], bytes[RECORD_SIZE_MAX], work[32];
     struct header_ref ref = header_ref_of(node);
@@ -107,7 +107,7 @@ static void note_lost(const struct header_chain *chain, const struct header_ref 
 enum found header_store_get(const struct header_chain *chain, const struct header_ref *ref,
                             struct header_node *node)
 {
-    if (chain->store == NULL)
+    if (chain->store == nullptr)
         return FOUND_NO;
     uint8_t key[HEADER_KEY_SIZE], bytes[RECORD_SIZE_MAX];
     enum found found = FOUND_NO;
@@ -149,7 +149,7 @@ static bool visit_best(void *context, struct bytes_view key, struct bytes_view v
 enum found header_store_read_best(const struct header_chain *chain, int64_t height, size_t count,
                                   struct buffer *out)
 {
-    if (count == 0 || chain->store == NULL)
+    if (count == 0 || chain->store == nullptr)
         return found_if(count == 0);
     uint8_t key[HEADER_KEY_SIZE];
     struct best_walk walk = {chain, height, height + (int64_t)count, out};
@@ -169,7 +169,7 @@ static void make_page_key(uint32_t number, uint8_t key[PAGE_KEY_SIZE])
 
 void header_store_save_index(struct header_chain *chain)
 {
-    if (chain->store == NULL || chain->unmarked.height != 0)
+    if (chain->store == nullptr || chain->unmarked.height != 0)
         return;
     uint8_t key[PAGE_KEY_SIZE];
     uint32_t number;

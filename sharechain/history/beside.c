@@ -16,9 +16,9 @@ struct sharechain *sharechain_other(const struct sharechain *chain)
 void sharechain_other_discard(struct sharechain *chain)
 {
     struct sharechain *other = chain->home->other;
-    if (other == NULL)
+    if (other == nullptr)
         return;
-    chain->home->other = NULL;
+    chain->home->other = nullptr;
     root_save_other(chain);
     old_release(other);
     tidy_add_retired(&chain->home->tidy, other);
@@ -45,12 +45,12 @@ static enum found root_from_proof(struct sharechain *other, const struct sharech
     const struct trail_link *root = trail_find(start->trail, start->height);
     const struct trail_link *anchor = trail_find(start->trail, (int64_t)start->height - 1);
     const struct trail_link *child = trail_find(start->trail, (int64_t)start->height + 1);
-    if (root == NULL || child == NULL)
+    if (root == nullptr || child == nullptr)
         return FOUND_NO;
     struct root_spec spec = {
         .height = start->height,
         .work = root->work,
-        .anchor_time = anchor == NULL ? 0 : anchor->time,
+        .anchor_time = anchor == nullptr ? 0 : anchor->time,
         .child_bits = child->bits,
         .tip = root->tip,
         .serial = start->serial,
@@ -76,8 +76,8 @@ enum found sharechain_other_begin(struct sharechain *chain, const struct sharech
     const struct link *common = find_entry_link(chain, &start->from);
     bool is_continued = chain->pool->version < 3 && !hash_equal(&start->from, &chain->pool->id);
     sharechain_other_discard(chain);
-    if (chain->store == NULL ||
-        (is_continued && (common == NULL || !sharechain_can_continue(chain))))
+    if (chain->store == nullptr ||
+        (is_continued && (common == nullptr || !sharechain_can_continue(chain))))
         return FOUND_NO;
     struct sharechain *other = chain_new_beside(chain);
     enum found found = start->height > 0 ? root_from_proof(other, start) : FOUND_YES;
@@ -97,7 +97,7 @@ enum found sharechain_other_begin(struct sharechain *chain, const struct sharech
 
 bool beside_awaits_skeletons(const struct chain_home *home)
 {
-    return home->other != NULL && home->handed_to < home->common_height;
+    return home->other != nullptr && home->handed_to < home->common_height;
 }
 
 // If the other chain continues the own one, it needs the skeletons of their common links. Each call
@@ -106,8 +106,8 @@ void beside_hand_over(struct sharechain *chain)
 {
     struct chain_home *home = chain->home;
     const struct link *common = find_entry_link(chain, &home->common);
-    enum found on_best = common != NULL ? found_if(link_is_ancestor(common, chain->best))
-                                        : old_is_at(chain, home->common_height, &home->common);
+    enum found on_best = common != nullptr ? found_if(link_is_ancestor(common, chain->best))
+                                           : old_is_at(chain, home->common_height, &home->common);
     if (chain->is_damaged || on_best == FOUND_NO)
         sharechain_other_discard(chain);
     if (on_best != FOUND_YES)
@@ -146,7 +146,7 @@ static void exchange(struct sharechain *own, struct sharechain *other)
     *own = *other;
     *other = before;
     own->events = before.events;
-    other->events = (struct sharechain_events){.context = NULL};
+    other->events = (struct sharechain_events){.context = nullptr};
     own->queue_last = &own->queue_first;
     other->queue_last = &other->queue_first;
 }
@@ -161,7 +161,7 @@ static void announce_replacement(struct sharechain *chain, uint32_t depth)
     changes_count(chain, depth, true);
     const struct new_tip tip = {
         .id = *link_id(chain, chain->best), .depth = depth, .is_replaced = true};
-    if (chain->events.tip_changed != NULL)
+    if (chain->events.tip_changed != nullptr)
         chain->events.tip_changed(chain->events.context, &tip);
 }
 
@@ -176,7 +176,7 @@ bool sharechain_replace(struct sharechain *chain)
     old_release(chain);
     old_release(former);
     exchange(chain, former);
-    home->other = NULL;
+    home->other = nullptr;
     tidy_add_retired(&chain->home->tidy, former);
     chain->trust.trusted_to = 0;
     root_save(chain);
@@ -189,8 +189,8 @@ bool sharechain_replace(struct sharechain *chain)
 bool sharechain_is_in_the_way(const struct sharechain *chain)
 {
     const struct sharechain *other = chain->home->other;
-    return other != NULL && chain->best != chain->genesis && store_is_nearly_full(chain->store) &&
-           other->best->height > other->trust.whole_from &&
+    return other != nullptr && chain->best != chain->genesis &&
+           store_is_nearly_full(chain->store) && other->best->height > other->trust.whole_from &&
            !level_is_below(link_tip_level(best_at(other, other->trust.whole_from)),
                            link_tip_level(chain->best));
 }

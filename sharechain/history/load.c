@@ -18,7 +18,7 @@ struct chain_load {
     size_t shares;            // of this chain and above its root
     size_t dropped;           // of these
     size_t invalid;           // of the dropped ones
-    struct map *outdated;     // ids of shares with earlier rules, or NULL; not in `dropped`
+    struct map *outdated;     // ids of shares with earlier rules, or nullptr; not in `dropped`
     uint32_t outdated_height; // their highest link_height
     uint64_t *bodies;         // record numbers from `first_share` on, in ascending order
     size_t bodies_count, bodies_capacity;
@@ -88,7 +88,7 @@ static bool has_earlier_rules(const struct sharechain *chain, const struct share
 {
     struct header header = header_decode(share->header);
     const struct header_node *prev = header_chain_find(chain->headers, &header.prev);
-    if (prev == NULL)
+    if (prev == nullptr)
         return header_chain_verdict(chain->headers, &header.prev) == VERDICT_INVALID;
     return pace_is_fast(prev->pace, prev->height + 1) &&
            share->coinbase_value >= chain_subsidy(chain->pool->chain, PACE_USUAL, prev->height + 1);
@@ -100,14 +100,14 @@ static bool includes_outdated(const struct chain_load *load, const struct hash25
     const struct sharechain *chain = load->chain;
     const struct candidate *candidate = map_find(chain->candidates, id);
     const struct body_entry *bytes =
-        candidate == NULL ? NULL : map_find(chain->bodies, &candidate->body_root);
+        candidate == nullptr ? nullptr : map_find(chain->bodies, &candidate->body_root);
     struct body body;
-    if (bytes == NULL ||
+    if (bytes == nullptr ||
         !body_decode(bytes->bytes, bytes->size, chain->pool->body_grains_max, &body))
         return false;
     for (size_t i = 0; i < body.count; i++) {
         struct hash256 grain = body_id_at(&body, i);
-        if (map_find(load->outdated, &grain) != NULL)
+        if (map_find(load->outdated, &grain) != nullptr)
             return true;
     }
     return false;
@@ -124,8 +124,8 @@ static bool is_outdated(const struct chain_load *load, const struct share *share
     if (verdict == VERDICT_INVALID && has_earlier_rules(load->chain, share))
         return true;
     const struct hash256 *anchor = &share->info.anchor;
-    return load->outdated != NULL &&
-           (map_find(load->outdated, anchor) != NULL || includes_outdated(load, anchor));
+    return load->outdated != nullptr &&
+           (map_find(load->outdated, anchor) != nullptr || includes_outdated(load, anchor));
 }
 
 // Returns false if the chain does not need the record.
@@ -152,7 +152,7 @@ static bool add_stored(struct chain_load *load, uint64_t record, const uint8_t *
         verdict = sharechain_add_share(chain, &arrival);
     }
     if (is_share && is_outdated(load, &share, verdict)) {
-        if (load->outdated == NULL)
+        if (load->outdated == nullptr)
             load->outdated = map_new(chain->env);
         map_set(load->outdated, &id, load);
         if (share.info.link_height > load->outdated_height)
@@ -162,8 +162,8 @@ static bool add_stored(struct chain_load *load, uint64_t record, const uint8_t *
     load->shares++;
     load->dropped += verdict != VERDICT_VALID;
     load->invalid += verdict == VERDICT_INVALID;
-    struct entry *entry = verdict == VERDICT_VALID ? map_find(chain->entries, &id) : NULL;
-    if (entry == NULL || entry->record != 0)
+    struct entry *entry = verdict == VERDICT_VALID ? map_find(chain->entries, &id) : nullptr;
+    if (entry == nullptr || entry->record != 0)
         return false;
     entry->record = record;
     return true;
@@ -201,8 +201,8 @@ static bool body_complete(struct sharechain *chain, const struct entry *entry)
         return found == FOUND_YES;
     found = sharechain_share_stored(chain, &entry->id, &share, &pow);
     const struct body_entry *body =
-        found == FOUND_YES ? map_find(chain->bodies, &share.info.body_root) : NULL;
-    if (body != NULL)
+        found == FOUND_YES ? map_find(chain->bodies, &share.info.body_root) : nullptr;
+    if (body != nullptr)
         persist_put(chain, RECORD_BODY, entry, body->bytes, body->size);
     return found != FOUND_LATER;
 }
@@ -290,7 +290,7 @@ static void log_lost_shares(const struct chain_load *load)
 static void report_outdated(const struct chain_load *load)
 {
     struct sharechain *chain = load->chain;
-    if (load->outdated == NULL || chain != chain->home->own)
+    if (load->outdated == nullptr || chain != chain->home->own)
         return;
     log_event(chain->env->log, LOG_WARN, "sharechain",
               "removed shares that an earlier release accepted after the coin's upgrade",
@@ -321,12 +321,13 @@ static bool load_records(struct chain_load *load, bool is_first)
     struct sharechain *chain = load->chain;
     const struct chain_home *home = chain->home;
     const struct sharechain *beside = chain == home->own ? home->other : home->own;
-    bool is_newer = beside != NULL && chain_generation(chain) > chain_generation(beside);
+    bool is_newer = beside != nullptr && chain_generation(chain) > chain_generation(beside);
     uint64_t first = is_first && !is_newer ? 0 : chain->last_record + 1;
     load->generation = chain_generation(chain);
     load->first_share = first;
-    load->end = beside == NULL || is_newer ? UINT64_MAX
-                                           : (uint64_t)chain_generation(beside) << GENERATION_SHIFT;
+    load->end = beside == nullptr || is_newer
+                    ? UINT64_MAX
+                    : (uint64_t)chain_generation(beside) << GENERATION_SHIFT;
     chain->is_loading = true;
     bool is_read =
         walk_table(load, RECORD_BODY, first > BODIES_AGAIN ? first - BODIES_AGAIN : 0, load_body) &&
@@ -338,7 +339,7 @@ static bool load_records(struct chain_load *load, bool is_first)
     }
     free(load->bodies);
     map_free(load->outdated);
-    loose_restore(chain, NULL);
+    loose_restore(chain, nullptr);
     return is_read;
 }
 
@@ -365,13 +366,13 @@ static bool follow_other(struct sharechain *chain)
     struct sharechain *saved;
     if (root_load_other(chain, &saved) == FOUND_LATER)
         return false;
-    if (saved != NULL && chain_generation(saved) <= generation_last) {
+    if (saved != nullptr && chain_generation(saved) <= generation_last) {
         sharechain_free_one(saved);
         return true;
     }
     sharechain_other_discard(chain);
     home->other = saved;
-    if (saved != NULL)
+    if (saved != nullptr)
         root_save_other(chain);
     return true;
 }
@@ -381,7 +382,7 @@ bool sharechain_load_newer(struct sharechain *chain)
     if (!header_chain_load_newer(chain->headers) || !follow_other(chain))
         return false;
     struct sharechain *chains[] = {chain, chain->home->other};
-    for (size_t i = 0; i < 2 && chains[i] != NULL; i++) {
+    for (size_t i = 0; i < 2 && chains[i] != nullptr; i++) {
         if (!load_records(&(struct chain_load){.chain = chains[i]}, false))
             return false;
         forget_loaded(chains[i]);
@@ -400,7 +401,7 @@ static bool load_all(struct chain_load *load)
         return false;
     struct sharechain *other = chain->home->other;
     if (!load_records(load, true) ||
-        (other != NULL && !load_records(&(struct chain_load){.chain = other}, true)) ||
+        (other != nullptr && !load_records(&(struct chain_load){.chain = other}, true)) ||
         !old_end_proofs(chain))
         return false;
     if (root == FOUND_NO) {
@@ -413,7 +414,7 @@ static bool load_all(struct chain_load *load)
 
 bool sharechain_load(struct sharechain *chain, struct error *error)
 {
-    if (chain->store == NULL)
+    if (chain->store == nullptr)
         return true;
     if (!check_pool(chain, error))
         return false;
@@ -421,13 +422,13 @@ bool sharechain_load(struct sharechain *chain, struct error *error)
     if (!load_all(&load))
         return fail_to_read(error);
     struct sharechain *chains[] = {chain, chain->home->other};
-    for (size_t i = 0; i < 2 && chains[i] != NULL; i++) {
+    for (size_t i = 0; i < 2 && chains[i] != nullptr; i++) {
         if (!links_complete(chains[i]))
             return fail_to_read(error);
         forget_loaded(chains[i]);
         forget_verdicts(chains[i]);
     }
-    bool is_other_damaged = chains[1] != NULL && chains[1]->is_damaged;
+    bool is_other_damaged = chains[1] != nullptr && chains[1]->is_damaged;
     if (is_other_damaged)
         sharechain_other_discard(chain);
     if (has_lost_shares(&load))

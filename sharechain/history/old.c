@@ -23,7 +23,7 @@ enum found sharechain_proof_get(const struct sharechain *chain, uint32_t serial,
 {
     uint8_t key[OLD_KEY_SIZE];
     make_key(serial, height, key);
-    if (chain->store == NULL)
+    if (chain->store == nullptr)
         return FOUND_NO;
     return record_get(chain->store, RECORD_OLD_LINK, (struct bytes_view){key, sizeof(key)}, out);
 }
@@ -132,7 +132,7 @@ static void mark(struct sharechain *chain, uint32_t serial)
 
 uint32_t sharechain_proof_begin(struct sharechain *chain)
 {
-    if (chain->store == NULL)
+    if (chain->store == nullptr)
         return 0;
     mark(chain, ++chain->home->serial_last);
     return chain->home->serial_last;
@@ -245,7 +245,7 @@ static enum found is_indexed(const struct chain_home *home, uint32_t height,
                              const struct hash256 *id)
 {
     enum found found = old_is_at(home->own, height, id);
-    return found == FOUND_NO && home->other != NULL ? old_is_at(home->other, height, id) : found;
+    return found == FOUND_NO && home->other != nullptr ? old_is_at(home->other, height, id) : found;
 }
 
 // Returns false if more skeletons remain, or the store has not finished a read.
@@ -282,7 +282,7 @@ void old_sweep(struct sharechain *chain)
     struct sweep sweep = {.serial = home->ended_serials[0], .kept_from = UINT64_MAX};
     // Skip a serial number that the other chain still uses. It is queued for a sweep again when the
     // other chain is discarded or replaces the own one.
-    bool is_open = home->other != NULL && uses_serial(home->other, sweep.serial);
+    bool is_open = home->other != nullptr && uses_serial(home->other, sweep.serial);
     if (uses_serial(chain, sweep.serial))
         sweep.kept_from = chain->pool->version >= 3 ? chain->root->height : 0;
     if (!is_open && sweep.kept_from > 0 && !sweep_some(chain, &sweep))

@@ -15,7 +15,7 @@ void persist_key(uint64_t record, uint8_t key[RECORD_KEY_SIZE])
 void persist_put(struct sharechain *chain, enum record_kind kind, const struct entry *entry,
                  const void *bytes, size_t size)
 {
-    if (chain->store == NULL || chain->is_loading)
+    if (chain->store == nullptr || chain->is_loading)
         return;
     uint8_t key[RECORD_KEY_SIZE];
     persist_key(entry->record, key);
@@ -26,7 +26,7 @@ void persist_put(struct sharechain *chain, enum record_kind kind, const struct e
 enum found persist_get(const struct sharechain *chain, enum record_kind kind,
                        const struct entry *entry, struct buffer *out)
 {
-    if (chain->store == NULL || entry == NULL || entry->record == 0)
+    if (chain->store == nullptr || entry == nullptr || entry->record == 0)
         return FOUND_NO;
     uint8_t key[RECORD_KEY_SIZE];
     persist_key(entry->record, key);
@@ -35,7 +35,7 @@ enum found persist_get(const struct sharechain *chain, enum record_kind kind,
 
 void persist_share(struct sharechain *chain, const struct copy *copy, struct entry *entry)
 {
-    if (chain->store == NULL || chain->is_loading)
+    if (chain->store == nullptr || chain->is_loading)
         return;
     entry->record = ++chain->last_record;
     uint8_t value[STORED_SHARE_SIZE_MAX];
@@ -61,7 +61,7 @@ void persist_drop_record(struct sharechain *chain, uint64_t record, bool is_link
 // A share that waits to become a link may have been one before a record was lost.
 void persist_drop(struct sharechain *chain, const struct entry *entry)
 {
-    if (chain->store != NULL && entry->record != 0)
+    if (chain->store != nullptr && entry->record != 0)
         persist_drop_record(chain, entry->record, !entry->misses_link);
 }
 
@@ -113,7 +113,7 @@ enum found candidate_read_share(const struct sharechain *chain, struct candidate
 {
     uint8_t value[STORED_SHARE_SIZE_MAX];
     struct bytes_view bytes;
-    if (candidate->share != NULL)
+    if (candidate->share != nullptr)
         return FOUND_YES;
     enum found found = share_read(chain, &candidate->entry->id, value, &bytes);
     if (found == FOUND_YES)
@@ -125,8 +125,8 @@ enum found sharechain_body_bytes(const struct sharechain *chain, const struct ha
                                  struct buffer *out)
 {
     const struct entry *entry = map_find(chain->entries, id);
-    return entry != NULL && entry->link != NULL ? persist_get(chain, RECORD_BODY, entry, out)
-                                                : FOUND_NO;
+    return entry != nullptr && entry->link != nullptr ? persist_get(chain, RECORD_BODY, entry, out)
+                                                      : FOUND_NO;
 }
 
 uint64_t sharechain_sequence(const struct sharechain *chain)
@@ -140,7 +140,7 @@ uint64_t sharechain_sequence(const struct sharechain *chain)
 // available. Later, the window would have to move back for it. A skeleton missing after a disk
 // failure is built on request.
 
-// Stores the skeleton, and appends it to out (may be NULL).
+// Stores the skeleton, and appends it to out (may be nullptr).
 static bool skeleton_build(struct sharechain *chain, const struct entry *entry,
                            const struct share *share, struct buffer *out)
 {
@@ -157,7 +157,7 @@ static bool skeleton_build(struct sharechain *chain, const struct entry *entry,
     struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
     skeleton_encode(&skeleton, &buffer);
     persist_put(chain, RECORD_SKELETON, entry, bytes, buffer.size);
-    if (out != NULL)
+    if (out != nullptr)
         write_bytes(out, bytes, buffer.size);
     return true;
 }
@@ -165,9 +165,9 @@ static bool skeleton_build(struct sharechain *chain, const struct entry *entry,
 void persist_skeleton(struct sharechain *chain, const struct candidate *candidate)
 {
     struct share share;
-    if (candidate->entry->record != 0 && candidate->share != NULL &&
+    if (candidate->entry->record != 0 && candidate->share != nullptr &&
         share_decode(chain->pool, candidate->share, candidate->share_size, &share))
-        (void)skeleton_build(chain, candidate->entry, &share, NULL);
+        (void)skeleton_build(chain, candidate->entry, &share, nullptr);
 }
 
 enum found skeleton_get(struct sharechain *chain, const struct entry *entry, struct buffer *out)
@@ -186,7 +186,7 @@ enum found skeleton_get(struct sharechain *chain, const struct entry *entry, str
 
 static void note_loss(struct sharechain *chain, const char *record)
 {
-    if (chain->is_damaged || chain->store == NULL)
+    if (chain->is_damaged || chain->store == nullptr)
         return;
     chain->is_damaged = true;
     log_event(chain->env->log, LOG_WARN, "sharechain",
@@ -209,11 +209,11 @@ void sharechain_check_stored(struct sharechain *chain, const struct hash256 *id)
     const struct entry *entry = map_find(chain->entries, id);
     uint8_t byte;
     struct buffer none = buffer_init_fixed(&byte, 0);
-    if (entry == NULL || entry->record == 0)
+    if (entry == nullptr || entry->record == 0)
         return;
     if (persist_get(chain, RECORD_SHARE, entry, &none) == FOUND_NO)
         note_loss(chain, "share");
-    else if (entry->link != NULL && persist_get(chain, RECORD_BODY, entry, &none) == FOUND_NO)
+    else if (entry->link != nullptr && persist_get(chain, RECORD_BODY, entry, &none) == FOUND_NO)
         note_loss(chain, "body");
 }
 

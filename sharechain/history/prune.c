@@ -15,12 +15,12 @@
 #define KEPT_WINDOWS 10 // versions 1 and 2
 
 // The oldest epoch that a share may still need: a grain can be included for one horizon, by a link
-// that lost and is itself included within another horizon. NULL: the chain is too short.
+// that lost and is itself included within another horizon. nullptr: the chain is too short.
 static struct link *oldest_epoch(struct sharechain *chain)
 {
     uint32_t late_links = 2 * (uint32_t)chain->pool->horizon;
     if (chain->best->height < chain->root->height + late_links)
-        return NULL;
+        return nullptr;
     struct link *anchor = link_ancestor(chain->best, chain->best->height - late_links);
     return link_epoch(anchor, anchor->tip);
 }
@@ -40,7 +40,7 @@ static uint32_t highest_root(struct sharechain *chain)
     if (!link_window_is_whole(chain, before))
         return 0;
     struct link *oldest = oldest_epoch(chain);
-    if (oldest == NULL || !link_window_is_whole(chain, oldest))
+    if (oldest == nullptr || !link_window_is_whole(chain, oldest))
         return 0;
     int64_t second = link_window_low(chain, before);
     int64_t window = low - second;
@@ -62,7 +62,7 @@ static uint32_t windows_behind(const struct sharechain *chain)
         return 0;
     struct u256 bound = u256_subtract(&chain->best->work, &wanted);
     const struct link *at = chain->best;
-    while (at->parent != NULL && u256_compare(&at->work, &bound) > 0)
+    while (at->parent != nullptr && u256_compare(&at->work, &bound) > 0)
         at = u256_compare(&at->skip->work, &bound) > 0 ? at->skip : at->parent;
     return at->height;
 }
@@ -116,11 +116,11 @@ static struct link *anchored_drop(struct sharechain *chain, struct link *dead, s
 {
     struct link *end = last->dead_next;
     struct entry *entry = dead->anchored;
-    dead->anchored = NULL;
-    while (entry != NULL) {
+    dead->anchored = nullptr;
+    while (entry != nullptr) {
         struct entry *following = entry->anchored_next;
         struct link *link = entry->link;
-        if (entry != spared && link != NULL) {
+        if (entry != spared && link != nullptr) {
             last->dead_next = bury(link, end);
             last = link;
         }
@@ -162,12 +162,12 @@ static void links_compact(struct sharechain *chain)
 static void inclusions_mend(struct sharechain *chain, const struct link *dead)
 {
     uint32_t highest = 0;
-    for (; dead != NULL; dead = dead->dead_next)
+    for (; dead != nullptr; dead = dead->dead_next)
         highest = dead->height > highest ? dead->height : highest;
     for (size_t i = 0; i < chain->links_count; i++) {
         struct link *link = chain->links[i];
-        struct entry *entry = link->height < highest ? link->anchored : NULL;
-        for (; entry != NULL; entry = entry->anchored_next)
+        struct entry *entry = link->height < highest ? link->anchored : nullptr;
+        for (; entry != nullptr; entry = entry->anchored_next)
             inclusions_forget_dead(&entry->inclusions);
     }
 }
@@ -177,7 +177,7 @@ static void credits_free(struct sharechain *chain, struct link *link)
     for (uint32_t i = 0; i < link->credits_count; i++)
         script_release(chain, link->credits[i].script);
     free(link->credits);
-    link->credits = NULL;
+    link->credits = nullptr;
     link->credits_count = 0;
 }
 
@@ -194,7 +194,7 @@ static void caches_follow_root(struct sharechain *chain)
     const struct window *window = &chain->window;
     plans_clear(chain);
     prefixes_clear(chain);
-    if (window->head != NULL && (window->head->is_dead || window->low <= chain->root->height))
+    if (window->head != nullptr && (window->head->is_dead || window->low <= chain->root->height))
         window_clear(&chain->window);
 }
 
@@ -223,7 +223,7 @@ static void copies_forget(struct sharechain *chain)
 {
     size_t cursor = 0;
     struct waiting_copy *waiting;
-    while ((waiting = map_next(chain->copies, &cursor)) != NULL) {
+    while ((waiting = map_next(chain->copies, &cursor)) != nullptr) {
         if (waiting->share.info.link_height <= chain->root->height)
             waiting_copy_free(chain, waiting);
     }
@@ -240,9 +240,9 @@ static void root_move(struct sharechain *chain, uint32_t height)
     root_save(chain);
     for (uint32_t h = old->height; chain->pool->version >= 3 && h < height; h++)
         old_remove(chain, h);
-    struct link *dead = NULL;
+    struct link *dead = nullptr;
     // The old root has an entry without a stored share. Link 0 has neither.
-    if (old->entry != NULL)
+    if (old->entry != nullptr)
         entry_drop(chain, old->entry);
     for (struct link *link = old; link != root; link = best_at(chain, link->height + 1)) {
         struct link *next = best_at(chain, link->height + 1);
@@ -253,16 +253,16 @@ static void root_move(struct sharechain *chain, uint32_t height)
     persist_drop(chain, root->entry);
     root->entry->record = 0;
     root->entry->anchor = chain->below;
-    root->entry->inclusions = NULL;
-    root->parent = NULL;
-    root->skip = NULL;
+    root->entry->inclusions = nullptr;
+    root->parent = nullptr;
+    root->skip = nullptr;
     credits_free(chain, root);
     caches_follow_root(chain);
     links_compact(chain);
     inclusions_mend(chain, dead);
     trust_follow_root(chain);
     copies_forget(chain);
-    while (dead != NULL) {
+    while (dead != nullptr) {
         struct link *next = dead->dead_next;
         credits_free(chain, dead);
         if (dead != chain->genesis)
@@ -278,7 +278,7 @@ void sharechain_keep_root(struct sharechain *chain, bool is_kept)
 
 size_t sharechain_prune(struct sharechain *chain, size_t links_max)
 {
-    int64_t wanted = chain->store == NULL || chain->home->is_root_kept ? 0 : wanted_root(chain);
+    int64_t wanted = chain->store == nullptr || chain->home->is_root_kept ? 0 : wanted_root(chain);
     uint32_t height = chain->root->height;
     chain->home->wants_prune = false;
     if (wanted < (int64_t)height + PRUNE_LINKS_MIN)
@@ -310,7 +310,7 @@ static int64_t lowest_header(const struct sharechain *chain)
 
 void prune_headers(struct sharechain *chain, int64_t height)
 {
-    if (chain->home->other != NULL)
+    if (chain->home->other != nullptr)
         height = lower(height, lowest_header(chain->home->other));
     header_chain_keep_from(chain->headers, lower(height, lowest_header(chain)));
 }

@@ -174,7 +174,7 @@ enum found root_load(struct sharechain *chain)
 void root_save_other(struct sharechain *own)
 {
     const struct chain_home *home = own->home;
-    if (home->other == NULL) {
+    if (home->other == nullptr) {
         own->sequence = record_remove(own->store, RECORD_OTHER_CHAIN, RECORD_NO_KEY);
         return;
     }
@@ -206,7 +206,7 @@ enum found root_load_other(struct sharechain *own, struct sharechain **result)
     struct chain_home *home = own->home;
     struct hash256 root, common;
     struct buffer value = BUFFER_ON_STACK(OTHER_SIZE_MAX);
-    *result = NULL;
+    *result = nullptr;
     enum found found = record_get(own->store, RECORD_OTHER_CHAIN, RECORD_NO_KEY, &value);
     if (found != FOUND_YES)
         return found;

@@ -69,7 +69,7 @@ static void remove_lost(struct tidy *tidy, struct sharechain *chain)
     if (tidy->lost_count > 0)
         return;
     free(tidy->lost);
-    tidy->lost = NULL;
+    tidy->lost = nullptr;
     tidy->lost_capacity = 0;
 }
 

@@ -84,7 +84,7 @@ uint32_t sharechain_checkable_from(const struct sharechain *chain)
 static void early_clear(struct sharechain *chain)
 {
     map_free(chain->trust.early);
-    chain->trust.early = NULL;
+    chain->trust.early = nullptr;
 }
 
 void trust_clear(struct sharechain *chain)
@@ -103,10 +103,10 @@ static void early_forget(struct sharechain *chain)
         early_clear(chain);
         return;
     }
-    while (early != NULL && (inclusions = map_next(early, &cursor)) != NULL) {
+    while (early != nullptr && (inclusions = map_next(early, &cursor)) != nullptr) {
         const struct hash256 id = map_current_key(early, cursor);
         inclusions_forget_dead(&inclusions);
-        if (inclusions != NULL)
+        if (inclusions != nullptr)
             map_set(early, &id, inclusions);
         else
             map_remove(early, &id);

@@ -42,7 +42,7 @@ static const char *const values[][KEYS_COUNT] = {
 
 const char *pool_built_in_name(size_t i)
 {
-    return i < sizeof(values) / sizeof(values[0]) ? values[i][0] : NULL;
+    return i < sizeof(values) / sizeof(values[0]) ? values[i][0] : nullptr;
 }
 
 static void make(size_t i, struct pool *pool)
@@ -60,7 +60,7 @@ static void make(size_t i, struct pool *pool)
 
 bool pool_built_in_find(const char *name, struct pool *pool)
 {
-    for (size_t i = 0; pool_built_in_name(i) != NULL; i++) {
+    for (size_t i = 0; pool_built_in_name(i) != nullptr; i++) {
         if (strcasecmp(name, pool_built_in_name(i)) == 0) {
             make(i, pool);
             return true;

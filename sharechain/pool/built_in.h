@@ -13,7 +13,7 @@
     "Anyone can list the IP addresses of a public pool's nodes, including this one. Peers can "    \
     "link this IP address to the payout addresses and the hashrate of its miners."
 
-// The name of built-in pool i, or NULL after the last one.
+// The name of built-in pool i, or nullptr after the last one.
 const char *pool_built_in_name(size_t i);
 // Sets *pool to the built-in pool of that name, in any letter case. False if there is none.
 bool pool_built_in_find(const char *name, struct pool *pool);

@@ -34,7 +34,7 @@ static void read_numbers(struct reader *reader, struct pool *pool)
 static const struct aux_chain *find_aux_chain(uint8_t code)
 {
     const struct aux_chain *aux;
-    for (size_t i = 0; (aux = aux_chain_row(i)) != NULL && aux->code != code; i++)
+    for (size_t i = 0; (aux = aux_chain_row(i)) != nullptr && aux->code != code; i++)
         continue;
     return aux;
 }
@@ -59,9 +59,9 @@ bool pool_canonical_read(const uint8_t *data, size_t size, struct pool *pool,
     pool->aux_chain = find_aux_chain(aux_code);
     if (!reader_is_done(&reader) || strlen(pool->name) != name_size)
         return fail(error, "", "not the canonical form of a pool");
-    if (pool->chain == NULL)
+    if (pool->chain == nullptr)
         return fail_unknown(error, "chain");
-    if (aux_code != 0 && pool->aux_chain == NULL)
+    if (aux_code != 0 && pool->aux_chain == nullptr)
         return fail_unknown(error, "aux_chain");
     return pool_finish(pool, error);
 }

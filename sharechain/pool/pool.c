@@ -28,17 +28,17 @@ struct key_row {
     const char *default_text;
     uint64_t min;
     uint64_t max;
-    const char *range; // as shown in messages; NULL if it names chains, see range_of
+    const char *range; // as shown in messages; nullptr if it names chains, see range_of
     const char *meaning;
 };
 
-#define FIELD(field) offsetof(struct pool, field), sizeof(((struct pool *)NULL)->field)
+#define FIELD(field) offsetof(struct pool, field), sizeof(((struct pool *)nullptr)->field)
 
 static const struct key_row rows[] = {
     {"version", KEY_NUMBER, FIELD(version), "1", 1, POOL_VERSION_MAX, "1 to 3", "protocol version"},
     {"name", KEY_NAME, FIELD(name), "", 1, POOL_NAME_MAX, "1 to 32 of a-z, 0-9 and -",
      "name of the pool"},
-    {"chain", KEY_CHAIN, FIELD(chain), "", 0, 0, NULL, "the coin"},
+    {"chain", KEY_CHAIN, FIELD(chain), "", 0, 0, nullptr, "the coin"},
     {"link_spacing", KEY_NUMBER, FIELD(link_spacing), "30", 1, 3600, "1 to 3600",
      "target time between links, in seconds"},
     {"half_life", KEY_NUMBER, FIELD(half_life), "600", 60, 86400, "60 to 86400",
@@ -66,11 +66,11 @@ static const struct key_row rows[] = {
      "time of link 0, in seconds since 1970"},
     {"anchor_height", KEY_HEIGHT, FIELD(anchor_height), "", 0, UINT32_MAX,
      "0 or a multiple of 2016", "height of the anchor header"},
-    {"anchor_prev_time", KEY_NUMBER, FIELD(anchor_prev_time), "0", 0, UINT32_MAX, NULL,
+    {"anchor_prev_time", KEY_NUMBER, FIELD(anchor_prev_time), "0", 0, UINT32_MAX, nullptr,
      "time of the header before the anchor"},
     {"anchor_header", KEY_HEADER, FIELD(anchor_header), "", 0, 0,
      "80 bytes as 160 lower-case hex digits", "first block header that the pool uses"},
-    {"aux_chain", KEY_AUX, FIELD(aux_chain), NO_AUX_CHAIN, 0, 0, NULL,
+    {"aux_chain", KEY_AUX, FIELD(aux_chain), NO_AUX_CHAIN, 0, 0, nullptr,
      "second coin that the same work mines (merged mining); from version 2 on"},
 };
 
@@ -84,7 +84,7 @@ static struct key_range range_of(const struct key_row *row)
 {
     struct key_range range = {""};
     size_t size = sizeof(range.text);
-    if (row->range != NULL)
+    if (row->range != nullptr)
         snprintf(range.text, size, "%s", row->range);
     else if (row->kind == KEY_CHAIN)
         snprintf(range.text, size, "%s", chain_names_of(CHAINS_ALL).text);
@@ -127,7 +127,7 @@ static const struct key_row *row_find(const char *key)
         if (strcmp(rows[i].name, key) == 0)
             return &rows[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 // Reads and writes integer fields of any width. The row's range ensures that the value fits.
@@ -233,7 +233,7 @@ static bool row_check(const struct key_row *row, const struct pool *pool, struct
     case KEY_NAME:
         return check_name(row, pool->name, strnlen(pool->name, sizeof(pool->name)), error);
     case KEY_CHAIN:
-        return pool->chain != NULL || fail(error, row->name, "missing: %s", range_of(row).text);
+        return pool->chain != nullptr || fail(error, row->name, "missing: %s", range_of(row).text);
     case KEY_HEADER:
         return check_header(row, pool->anchor_header, error);
     case KEY_AUX:
@@ -298,7 +298,7 @@ static bool row_put(const struct key_row *row, const char *text, struct pool *po
         return true;
     case KEY_CHAIN:
         pool->chain = chain_params_by_name(text);
-        return pool->chain != NULL ||
+        return pool->chain != nullptr ||
                fail(error, row->name, "unknown chain '%.24s'; valid: %s", text, range_of(row).text);
     case KEY_HEADER:
         return parse_hex(text, pool->anchor_header, HEADER_SIZE) ||
@@ -306,7 +306,7 @@ static bool row_put(const struct key_row *row, const char *text, struct pool *po
                     range_of(row).text);
     case KEY_AUX:
         pool->aux_chain = aux_chain_by_name(text);
-        return pool->aux_chain != NULL || strcmp(text, NO_AUX_CHAIN) == 0 ||
+        return pool->aux_chain != nullptr || strcmp(text, NO_AUX_CHAIN) == 0 ||
                fail(error, row->name, "unknown auxiliary chain '%.24s'; valid: %s", text,
                     range_of(row).text);
     }
@@ -325,7 +325,7 @@ static bool fail_unknown(struct pool_error *error, const char *key)
 bool pool_set(struct pool *pool, const char *key, const char *value, struct pool_error *error)
 {
     const struct key_row *row = row_find(key);
-    if (row == NULL)
+    if (row == nullptr)
         return fail_unknown(error, key);
     struct pool changed = *pool;
     if (!row_put(row, value, &changed, error) || !row_check(row, &changed, error))
@@ -380,7 +380,7 @@ static bool check_chain(const struct pool *pool, struct pool_error *error)
 static bool check_aux_chain(const struct pool *pool, struct pool_error *error)
 {
     const struct aux_chain *aux = pool->aux_chain;
-    if (aux == NULL)
+    if (aux == nullptr)
         return true;
     if (pool->version < 2)
         return fail(error, "aux_chain", "%s needs version = 2", aux->params.name);
@@ -428,7 +428,7 @@ void pool_write_canonical(const struct pool *pool, struct buffer *out)
             write_bytes(out, pool->anchor_header, HEADER_SIZE);
             break;
         case KEY_AUX:
-            write_u8(out, pool->aux_chain != NULL ? pool->aux_chain->code : 0);
+            write_u8(out, pool->aux_chain != nullptr ? pool->aux_chain->code : 0);
             break;
         }
     }
@@ -449,14 +449,14 @@ static void row_text(const struct key_row *row, const struct pool *pool,
         snprintf(out, VALUE_SIZE_MAX + 1, "%s", pool->name);
         return;
     case KEY_CHAIN:
-        snprintf(out, VALUE_SIZE_MAX + 1, "%s", pool->chain != NULL ? pool->chain->name : "");
+        snprintf(out, VALUE_SIZE_MAX + 1, "%s", pool->chain != nullptr ? pool->chain->name : "");
         return;
     case KEY_HEADER:
         hex_encode(pool->anchor_header, HEADER_SIZE, out);
         return;
     case KEY_AUX:
         snprintf(out, VALUE_SIZE_MAX + 1, "%s",
-                 pool->aux_chain != NULL ? pool->aux_chain->params.name : NO_AUX_CHAIN);
+                 pool->aux_chain != nullptr ? pool->aux_chain->params.name : NO_AUX_CHAIN);
         return;
     }
 }
@@ -464,7 +464,7 @@ static void row_text(const struct key_row *row, const struct pool *pool,
 bool pool_get(const struct pool *pool, const char *key, char *out, size_t capacity)
 {
     const struct key_row *row = row_find(key);
-    if (row == NULL)
+    if (row == nullptr)
         return false;
     char text[VALUE_SIZE_MAX + 1];
     row_text(row, pool, text);
@@ -504,7 +504,7 @@ void pool_write_text(const struct pool *pool, struct buffer *out)
 static struct text_span cut_before(struct text_span span, char c)
 {
     const char *found = memchr(span.at, c, span.size);
-    if (found != NULL)
+    if (found != nullptr)
         span.size = (size_t)(found - span.at);
     return span;
 }
@@ -512,7 +512,7 @@ static struct text_span cut_before(struct text_span span, char c)
 // Returns false if the text does not fit or contains a zero byte, which would hide the rest.
 static bool span_to_text(struct text_span span, char *out, size_t capacity)
 {
-    if (span.size >= capacity || memchr(span.at, '\0', span.size) != NULL)
+    if (span.size >= capacity || memchr(span.at, '\0', span.size) != nullptr)
         return false;
     memcpy(out, span.at, span.size);
     out[span.size] = '\0';
@@ -527,7 +527,7 @@ static bool parse_line(struct text_span line, struct pool *pool, uint32_t *seen,
     const char *equals = memchr(line.at, '=', line.size);
     char key[sizeof(error->key)];
     char value[VALUE_SIZE_MAX + 16];
-    if (equals == NULL)
+    if (equals == nullptr)
         return fail(error, "", "no = in '%.*s'; write key = value, or # before a comment",
                     line.size < 32 ? (int)line.size : 32, line.at);
     struct text_span value_span = plain_text_trim_item(
@@ -538,7 +538,7 @@ static bool parse_line(struct text_span line, struct pool *pool, uint32_t *seen,
     if (!span_to_text(value_span, value, sizeof(value)))
         return fail(error, key, "the value is too long (%zu characters) or contains a zero byte",
                     value_span.size);
-    if (row != NULL && (*seen >> (row - rows) & 1) != 0)
+    if (row != nullptr && (*seen >> (row - rows) & 1) != 0)
         return fail(error, key, "the key appears twice");
     if (!pool_set(pool, key, value, error))
         return false;

@@ -35,7 +35,7 @@ struct pool {
     uint32_t anchor_height;
     uint32_t anchor_prev_time;
     uint8_t anchor_header[HEADER_SIZE];
-    const struct aux_chain *aux_chain; // NULL: none
+    const struct aux_chain *aux_chain; // nullptr: none
     struct hash256 id;                 // pool_id, derived from the other fields
 };
 

@@ -50,11 +50,11 @@ struct split {
 struct payout_spec payout_spec_of(const struct pool *pool, const struct header_node *prev,
                                   enum coin coin)
 {
-    const struct aux_chain *aux = coin == COIN_AUX ? pool->aux_chain : NULL;
+    const struct aux_chain *aux = coin == COIN_AUX ? pool->aux_chain : nullptr;
     return (struct payout_spec){
-        .outputs_max = aux != NULL ? aux->outputs : pool->outputs,
-        .min_payout = aux != NULL ? aux->min_payout : pool->min_payout,
-        .subsidy = aux != NULL ? aux->nominal_value : prev->child_subsidy,
+        .outputs_max = aux != nullptr ? aux->outputs : pool->outputs,
+        .min_payout = aux != nullptr ? aux->min_payout : pool->min_payout,
+        .subsidy = aux != nullptr ? aux->nominal_value : prev->child_subsidy,
         .pool_id = pool->id,
         .prev = prev->id,
     };
@@ -191,7 +191,7 @@ static bool remainder_is_drawn(const struct split *split)
 {
     const struct payout_spec *spec = split->spec;
     struct u256 product = u256_from_u128((u128)split->total * spec->min_payout);
-    product = u256_multiply_u64(&product, split->remainder_seed, NULL);
+    product = u256_multiply_u64(&product, split->remainder_seed, nullptr);
     struct u256 q = u256_shift_right(&product, 64);
     struct u256 bound = u256_from_u128((u128)split->remainder * spec->subsidy);
     return u256_compare(&q, &bound) < 0;
@@ -238,7 +238,7 @@ static struct split make_split(const struct payout_spec *spec, const struct payo
     normalise(&split, weights, weights_count);
     split.plan->branch = fill_plan(&split);
     free(split.candidates);
-    split.candidates = NULL;
+    split.candidates = nullptr;
     return split;
 }
 
@@ -256,7 +256,7 @@ struct payout_plan *payout_plan_hold(struct payout_plan *plan)
 
 void payout_plan_release(struct payout_plan *plan)
 {
-    if (plan != NULL && --plan->references == 0)
+    if (plan != nullptr && --plan->references == 0)
         free(plan);
 }
 
@@ -283,8 +283,8 @@ static uint64_t proportion(uint64_t value, u128 part, u128 total)
         return (uint64_t)((u128)value * part / total);
     struct u256 product = u256_from_u128(part);
     struct u256 divisor = u256_from_u128(total);
-    product = u256_multiply_u64(&product, value, NULL);
-    product = u256_divide(&product, &divisor, NULL);
+    product = u256_multiply_u64(&product, value, nullptr);
+    product = u256_divide(&product, &divisor, nullptr);
     return u256_low_u64(&product);
 }
 
@@ -304,8 +304,8 @@ static void share_out(const struct payout_plan *plan, size_t count, uint64_t val
 size_t payout_plan_outputs(const struct payout_plan *plan, uint64_t coinbase_value,
                            const struct script *own_script, struct coinbase_output *outputs)
 {
-    if (plan == NULL || plan->branch == PAYOUT_EMPTY) {
-        assert(own_script != NULL);
+    if (plan == nullptr || plan->branch == PAYOUT_EMPTY) {
+        assert(own_script != nullptr);
         outputs[0] = (struct coinbase_output){.amount = coinbase_value, .script = *own_script};
         return 1;
     }
@@ -326,7 +326,7 @@ size_t payout_aux_outputs(const struct payout_plan *plan, uint64_t value,
                           const struct script *own_script, struct coinbase_output *outputs)
 {
     static const struct script unspendable = {.size = 1, .bytes = {0x6a}}; // OP_RETURN
-    bool is_unpaid = own_script != NULL && own_script->size == 0;
+    bool is_unpaid = own_script != nullptr && own_script->size == 0;
     return payout_plan_outputs(plan, value, is_unpaid ? &unspendable : own_script, outputs);
 }
 
@@ -366,11 +366,11 @@ struct payout_line *payout_explain(const struct payout_spec *spec,
     }
     qsort(lines, weights_count, sizeof(*lines), compare_lines);
     struct coinbase_output *outputs = memory_new(split.plan->count, sizeof(*outputs));
-    size_t count = payout_plan_outputs(split.plan, value, NULL, outputs);
+    size_t count = payout_plan_outputs(split.plan, value, nullptr, outputs);
     for (size_t i = 0; i < count; i++) {
         struct payout_line *line = bsearch(&(struct payout_line){.script = outputs[i].script},
                                            lines, weights_count, sizeof(*lines), compare_lines);
-        assert(line != NULL);
+        assert(line != nullptr);
         line->paid_sats = outputs[i].amount;
         line->outcome = i < split.plan->exact_count ? PAYOUT_EXACT : PAYOUT_DRAWN;
         if (line->outcome == PAYOUT_EXACT)

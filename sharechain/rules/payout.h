@@ -53,8 +53,8 @@ size_t payout_plan_count(const struct payout_plan *plan);
 // Number of exact outputs. They come first and are paid by every block.
 size_t payout_plan_exact(const struct payout_plan *plan);
 // The outputs for a coinbase value; returns their number. outputs must hold payout_plan_count
-// entries. plan is NULL for a detached share. If the plan has no payee, own_script receives
-// everything; otherwise it may be NULL.
+// entries. plan is nullptr for a detached share. If the plan has no payee, own_script receives
+// everything; otherwise it may be nullptr.
 size_t payout_plan_outputs(const struct payout_plan *plan, uint64_t coinbase_value,
                            const struct script *own_script, struct coinbase_output *outputs);
 // Like payout_plan_outputs, for the auxiliary chain. If own_script would be paid and is empty, the

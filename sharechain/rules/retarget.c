@@ -28,7 +28,7 @@ static uint64_t power_of_two_fraction(uint64_t f)
 static struct u256 scale_target(const struct u256 *target, uint64_t factor, uint64_t shift)
 {
     struct u256 upper = u256_shift_right(target, 64);
-    struct u256 high = u256_multiply_u64(&upper, factor, NULL);
+    struct u256 high = u256_multiply_u64(&upper, factor, nullptr);
     u128 low_product = (u128)target->limbs[0] * factor;
     struct u256 carry = u256_from_u64((uint64_t)(low_product >> 64));
     high = u256_add(&high, &carry);

@@ -76,7 +76,7 @@ static bool read_aux_script(const struct pool *pool, struct reader *reader, stru
 {
     if (!read_script(reader, script))
         return false;
-    return script->size == 0 || (pool->aux_chain != NULL && needs_no_segwit(script));
+    return script->size == 0 || (pool->aux_chain != nullptr && needs_no_segwit(script));
 }
 
 bool share_info_decode(const struct pool *pool, struct reader *reader, struct share_info *info)
@@ -182,7 +182,7 @@ bool share_decode(const struct pool *pool, const uint8_t *bytes, size_t size, st
         return false;
     share->has_witness = (flags & FLAG_WITNESS) != 0;
     share->is_early = (flags & FLAG_EARLY) != 0;
-    share->has_aux_work = pool->aux_chain != NULL;
+    share->has_aux_work = pool->aux_chain != nullptr;
     if (share->has_witness)
         read_bytes(&reader, share->witness_commitment.bytes,
                    sizeof(share->witness_commitment.bytes));
@@ -251,7 +251,7 @@ struct hash256 body_id_at(const struct body *body, size_t i)
 bool body_contains(const struct body *body, const struct hash256 *id)
 {
     return body->count > 0 &&
-           bsearch(id, body->ids, body->count, sizeof(*id), sorted_compare_hashes) != NULL;
+           bsearch(id, body->ids, body->count, sizeof(*id), sorted_compare_hashes) != nullptr;
 }
 
 void body_encode(const struct hash256 *ids, size_t count, struct buffer *out)

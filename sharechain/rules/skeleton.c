@@ -177,7 +177,7 @@ bool skeleton_walk_step(struct skeleton_walk *walk, const struct skeleton *skele
     if (!info_follows(walk, info))
         return false;
     const struct header_node *prev = header_chain_find(walk->headers, &header.prev);
-    if (prev == NULL || !header_follows(walk, skeleton, &header, prev))
+    if (prev == nullptr || !header_follows(walk, skeleton, &header, prev))
         return false;
     struct u256 target;
     struct u256 grain_target;

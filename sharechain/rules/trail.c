@@ -68,7 +68,7 @@ void trail_clear(struct trail *trail)
 void trail_trim(struct trail *trail, uint32_t height)
 {
     const struct trail_link *kept = trail_find(trail, height);
-    if (kept == NULL)
+    if (kept == nullptr)
         return;
     trail->count -= height - trail->first;
     trail->first = height;
@@ -78,7 +78,7 @@ void trail_trim(struct trail *trail, uint32_t height)
 const struct trail_link *trail_find(const struct trail *trail, int64_t height)
 {
     int64_t index = height - trail->first;
-    return index < 0 || (size_t)index >= trail->count ? NULL : &trail->links[index];
+    return index < 0 || (size_t)index >= trail->count ? nullptr : &trail->links[index];
 }
 
 static struct level tip_level_at(const void *context, int64_t height)

@@ -52,7 +52,7 @@ void trail_add(struct trail *trail, const struct skeleton_walk *walk);
 void trail_clear(struct trail *trail);
 // Removes the links below this height.
 void trail_trim(struct trail *trail, uint32_t height);
-// NULL if the trail has no link of this height.
+// nullptr if the trail has no link of this height.
 const struct trail_link *trail_find(const struct trail *trail, int64_t height);
 // Works like `below` in struct link_history.
 int64_t trail_below(const struct trail *trail, int64_t height, struct level tip_level);

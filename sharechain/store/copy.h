@@ -35,14 +35,14 @@ struct store_copy_loss {
 };
 
 // The copy includes all puts so far, even if the store is held or its disk does not accept them.
-// Returns NULL if another copy is in progress or the store is in memory. If the store is closed
+// Returns nullptr if another copy is in progress or the store is in memory. If the store is closed
 // before the copy ends, no more parts can be read.
 struct store_copy *store_copy_begin(struct store *store);
 // Appends the next part, usually one or two megabytes. Any thread may call this, one at a time.
 enum store_copy_part store_copy_next(struct store_copy *copy, struct buffer *out);
 // What the parts so far have left out. The text covers the tables that are finished.
 struct store_copy_loss store_copy_loss(const struct store_copy *copy);
-void store_copy_end(struct store_copy *copy); // accepts NULL
+void store_copy_end(struct store_copy *copy); // accepts nullptr
 
 // Puts and removes the entries of a part. Returns false if it is damaged.
 bool store_copy_apply(struct store *store, const void *part, size_t size);

@@ -98,7 +98,7 @@ static void leave_to_file(struct store_lmdb *lmdb, struct store_entry *entry)
 static struct store_entry *take_oldest_recent(struct store_lmdb *lmdb)
 {
     struct store_entry *entry = lmdb->recent_first;
-    assert(entry != NULL);
+    assert(entry != nullptr);
     lmdb->recent_first = entry->next;
     lmdb->recent_bytes -= store_entry_size(entry) + ENTRY_OVERHEAD;
     return entry;
@@ -111,8 +111,8 @@ static void retire(struct store_lmdb *lmdb, struct store_entry *entry)
         leave_to_file(lmdb, entry);
         return;
     }
-    entry->next = NULL;
-    *(lmdb->recent_first == NULL ? &lmdb->recent_first : &lmdb->recent_last->next) = entry;
+    entry->next = nullptr;
+    *(lmdb->recent_first == nullptr ? &lmdb->recent_first : &lmdb->recent_last->next) = entry;
     lmdb->recent_last = entry;
     lmdb->recent_bytes += store_entry_size(entry) + ENTRY_OVERHEAD;
     while (lmdb->recent_bytes > RECENT_BYTES)
@@ -128,7 +128,7 @@ static void prune(struct store_lmdb *lmdb)
     lmdb_reader_collect(lmdb->reader);
     for (unsigned i = 0; i < PRUNED_PER_CALL; i++) {
         struct store_entry *entry = lmdb_writer_take_done(lmdb->writer);
-        if (entry == NULL)
+        if (entry == nullptr)
             return;
         retire(lmdb, entry);
     }
@@ -156,7 +156,7 @@ static enum found lmdb_get(struct store *store, enum store_table table, const vo
     struct store_lmdb *lmdb = lmdb_of(store);
     prune(lmdb);
     const struct store_entry *entry = sorted_map_find(lmdb->puts[table], key, key_size);
-    if (entry == NULL) {
+    if (entry == nullptr) {
         enum found found = lmdb_reader_get(lmdb->reader, table, key, key_size, out);
         pass_on_damage(lmdb);
         return found;
@@ -170,18 +170,18 @@ static enum found lmdb_get(struct store *store, enum store_table table, const vo
 // A walk merges two sorted sequences: the puts in memory and the records of the file.
 struct merge {
     const struct store_range *range;
-    const struct sorted_node *put; // the next one; NULL: the table has no more
+    const struct sorted_node *put; // the next one; nullptr: the table has no more
     struct lmdb_cursor file;
     enum found in_file; // FOUND_YES: the cursor has the next entry of the file
 };
 
-// NULL if the range has no more puts.
+// nullptr if the range has no more puts.
 static const struct store_entry *next_put(const struct merge *merge)
 {
-    if (merge->put == NULL)
-        return NULL;
+    if (merge->put == nullptr)
+        return nullptr;
     const struct store_entry *entry = sorted_node_item(merge->put);
-    return lmdb_cursor_ends_before(&merge->file, entry->bytes, entry->key_size) ? NULL : entry;
+    return lmdb_cursor_ends_before(&merge->file, entry->bytes, entry->key_size) ? nullptr : entry;
 }
 
 // Visits the next key. A put hides the file's older value of the same key. Returns false at the end
@@ -193,10 +193,10 @@ static bool merge_step(struct merge *merge)
     struct lmdb_item item = merge->file.item;
     // The walk must stop at a part of the file that is not fetched yet, because that part may have
     // keys before the next put.
-    if (merge->in_file == FOUND_LATER || (put == NULL && merge->in_file == FOUND_NO))
+    if (merge->in_file == FOUND_LATER || (put == nullptr && merge->in_file == FOUND_NO))
         return false;
-    int order = put == NULL ? 1 : -1; // negative: the put is first
-    if (put != NULL && merge->in_file == FOUND_YES)
+    int order = put == nullptr ? 1 : -1; // negative: the put is first
+    if (put != nullptr && merge->in_file == FOUND_YES)
         order = sorted_map_compare(put->bytes, put->key_size, item.key, item.key_size);
     if (order <= 0) {
         item = lmdb_item_of(put);
@@ -327,14 +327,14 @@ static bool lmdb_settle(struct store *store, unsigned timeout_ms)
 static void free_lmdb(struct store_lmdb *lmdb)
 {
     bool hangs =
-        (lmdb->writer != NULL && lmdb_writer_trouble(lmdb->writer, SLOW_MS) == ETIMEDOUT) ||
-        (lmdb->reader != NULL && lmdb_reader_state(lmdb->reader) == STORE_SILENT);
+        (lmdb->writer != nullptr && lmdb_writer_trouble(lmdb->writer, SLOW_MS) == ETIMEDOUT) ||
+        (lmdb->reader != nullptr && lmdb_reader_state(lmdb->reader) == STORE_SILENT);
     unsigned wait_ms = hangs ? CLOSE_HANG_MS : CLOSE_THREAD_MS;
     lmdb_view_close_log(lmdb_committer_view(lmdb->committer));
     bool has_read = lmdb_reader_stop(lmdb->reader, wait_ms);
     if (!lmdb_writer_stop(lmdb->writer, wait_ms) || !has_read)
         return;
-    while (lmdb->recent_first != NULL)
+    while (lmdb->recent_first != nullptr)
         free(take_oldest_recent(lmdb));
     for (size_t i = 0; i < STORE_TABLES_COUNT; i++)
         sorted_map_free(lmdb->puts[i]);
@@ -399,8 +399,8 @@ static const struct store_kind lmdb_kind = {
 struct store *store_lmdb_open(const struct store_lmdb_options *options, struct error *error)
 {
     struct lmdb_committer *committer = lmdb_committer_open(options, error);
-    if (committer == NULL)
-        return NULL;
+    if (committer == nullptr)
+        return nullptr;
     struct store_lmdb *lmdb = memory_new(1, sizeof *lmdb);
     lmdb->base.kind = &lmdb_kind;
     lmdb->committer = committer;
@@ -419,14 +419,14 @@ struct store *store_lmdb_open(const struct store_lmdb_options *options, struct e
         .wake = options->wake,
         .context = options->context,
     });
-    if (lmdb->writer != NULL && options->lock != 0)
+    if (lmdb->writer != nullptr && options->lock != 0)
         (void)store_hold(&lmdb->base, true);
-    if (lmdb->writer != NULL && lmdb->reader != NULL)
+    if (lmdb->writer != nullptr && lmdb->reader != nullptr)
         return &lmdb->base;
     error_set(
         error,
         "cannot start the threads of %s: the system's limit on processes or memory is reached",
         options->path);
     free_lmdb(lmdb);
-    return NULL;
+    return nullptr;
 }

@@ -14,7 +14,7 @@
 #define LMDB_CHECKSUM_SIZE 8
 #define LMDB_SEALED_SCHEMA 2 // the first one with checksums
 #define LMDB_SEAL_KEY      "checksums"
-#define LMDB_SEAL          {(const uint8_t *)LMDB_SEAL_KEY, sizeof LMDB_SEAL_KEY - 1, NULL, 0}
+#define LMDB_SEAL          {(const uint8_t *)LMDB_SEAL_KEY, sizeof LMDB_SEAL_KEY - 1, nullptr, 0}
 
 struct lmdb_item { // borrowed
     const uint8_t *key;

@@ -207,8 +207,8 @@ static void publish_notices(struct lmdb_committer *committer)
 }
 
 // Shows the state of the file to the other threads. The entries are those of the node that were
-// just committed; first is NULL if there are none. Notices follow the view, so that a caller that
-// learns of a repair can read the repaired file.
+// just committed; first is nullptr if there are none. Notices follow the view, so that a caller
+// that learns of a repair can read the repaired file.
 static void publish(struct lmdb_committer *committer, const struct store_entry *first,
                     const struct store_entry *last)
 {
@@ -350,7 +350,7 @@ static int settle_old_file(int directory)
 // sweep then continues where it was.
 static int open_env(struct lmdb_committer *committer)
 {
-    if (committer->env.env != NULL)
+    if (committer->env.env != nullptr)
         return 0;
     if (committer->pass.kind == PASS_NONE)
         discard_chore(committer);
@@ -394,7 +394,7 @@ static int set_aside(int directory)
 
 static int finish_rescue(struct lmdb_committer *committer, struct lmdb_loss *loss)
 {
-    struct lmdb_batch batch = {.first = NULL};
+    struct lmdb_batch batch = {.first = nullptr};
     int directory = committer->lock.directory;
     uint8_t tables = lost_tables(committer, loss);
     add_mark(&batch, tables);
@@ -462,7 +462,7 @@ static void take_found_damage(struct lmdb_committer *committer)
     committer->has_damage = true;
     if (lmdb_view_take_damaged_page(committer->view)) {
         committer->damage = DAMAGE_PAGES;
-        publish(committer, NULL, NULL); // the health text then names the repair while it runs
+        publish(committer, nullptr, nullptr); // the health text then names the repair while it runs
     }
     if (committer->pass.kind == PASS_NONE && lmdb_view_take_damaged_record(committer->view) &&
         committer->damage == DAMAGE_NONE)
@@ -481,7 +481,7 @@ static bool has_passed(const struct pass *pass, const struct store_entry *entry)
 static int repeat_in_new_file(struct lmdb_committer *committer, const struct store_entry *first,
                               const struct store_entry *last)
 {
-    struct lmdb_batch batch = {.first = NULL};
+    struct lmdb_batch batch = {.first = nullptr};
     for (const struct store_entry *entry = first;; entry = entry->next) {
         const struct lmdb_item item = lmdb_item_of(entry);
         if (has_passed(&committer->pass, entry))
@@ -543,8 +543,8 @@ static void check_again(struct lmdb_committer *committer)
 // Lists the files that repairs, restores and changes of pool have left in the store's directory.
 static void find_old_files(struct lmdb_committer *committer)
 {
-    struct dirent **entries = NULL;
-    int count = scandir(committer->lock.path, &entries, NULL, alphasort);
+    struct dirent **entries = nullptr;
+    int count = scandir(committer->lock.path, &entries, nullptr, alphasort);
     struct error *names = &committer->old_files;
     pthread_mutex_lock(&committer->notices_mutex);
     error_clear(names);
@@ -583,7 +583,7 @@ int lmdb_committer_commit(struct lmdb_committer *committer, const struct store_e
     committer->is_nearly_full = lmdb_result_is_full(result) || is_nearly_full(committer);
     if (lmdb_result_is_full(result))
         find_old_files(committer);
-    publish(committer, result == 0 ? first : NULL, last);
+    publish(committer, result == 0 ? first : nullptr, last);
     return result;
 }
 
@@ -707,7 +707,7 @@ static int continue_pass(struct lmdb_committer *committer)
         add_mark(&step.batch, tables);
         pass->marked = tables;
     }
-    if (result == 0 && step.batch.first != NULL)
+    if (result == 0 && step.batch.first != nullptr)
         result = pass->kind == PASS_COMPACTION
                      ? lmdb_batch_write(&step.batch, &committer->new_env)
                      : write_checked(committer, step.batch.first, step.batch.last,
@@ -726,7 +726,7 @@ static int do_chore(struct lmdb_committer *committer)
         result = rescue(committer);
     if (result != 0)
         pause_chores(committer);
-    publish(committer, NULL, NULL);
+    publish(committer, nullptr, nullptr);
     return result;
 }
 
@@ -814,7 +814,7 @@ static bool open_data(struct lmdb_committer *committer, bool is_shared, struct e
         result = open_env(committer);
     if (result != 0)
         return fail_open(committer, result, error);
-    publish(committer, NULL, NULL);
+    publish(committer, nullptr, nullptr);
     return true;
 }
 
@@ -855,13 +855,13 @@ struct lmdb_committer *lmdb_committer_open(const struct store_lmdb_options *opti
         committer->schema = LMDB_SEALED_SCHEMA;
     committer->view = lmdb_view_new();
     committer->snapshot.pages.fd = committer->published_fd = -1;
-    pthread_mutex_init(&committer->notices_mutex, NULL);
+    pthread_mutex_init(&committer->notices_mutex, nullptr);
     if (lmdb_library_check_version(error) &&
         lmdb_lock_open(&committer->lock, options->path, options->lock, error) &&
         open_data(committer, is_shared, error) && repair(committer, is_shared, error))
         return committer;
     lmdb_committer_close(committer);
-    return NULL;
+    return nullptr;
 }
 
 void lmdb_committer_close(struct lmdb_committer *committer)
@@ -884,7 +884,7 @@ void lmdb_committer_close(struct lmdb_committer *committer)
 bool lmdb_committer_reread(struct lmdb_committer *committer)
 {
     int result = open_snapshot(committer);
-    publish(committer, NULL, NULL);
+    publish(committer, nullptr, nullptr);
     return result == 0;
 }
 

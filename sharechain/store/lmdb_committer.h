@@ -12,7 +12,7 @@
 struct lmdb_committer;
 
 // Opens or creates the file, checks all of it, and repairs it unless another process uses it. Of
-// the options it uses path, map_size_first, schema and lock. Returns NULL with an error.
+// the options it uses path, map_size_first, schema and lock. Returns nullptr with an error.
 struct lmdb_committer *lmdb_committer_open(const struct store_lmdb_options *options,
                                            struct error *error);
 // No commit or read may be in progress, except a read of a copy.

@@ -42,7 +42,7 @@ struct store_copy {
 
 struct store_copy *store_copy_begin(struct store *store)
 {
-    return store->kind->copy == NULL ? NULL : store->kind->copy(store);
+    return store->kind->copy == nullptr ? nullptr : store->kind->copy(store);
 }
 
 struct store_copy *store_copy_of_view(struct lmdb_view *view, uint64_t sequence,
@@ -50,7 +50,7 @@ struct store_copy *store_copy_of_view(struct lmdb_view *view, uint64_t sequence,
                                       const struct store_entry *last)
 {
     if (!lmdb_view_begin_log(view, LOG_BYTES_MAX, first, last))
-        return NULL;
+        return nullptr;
     struct store_copy *copy = memory_new(1, sizeof *copy);
     copy->view = view;
     copy->awaited = sequence;
@@ -73,7 +73,7 @@ struct store_copy_loss store_copy_loss(const struct store_copy *copy)
 
 void store_copy_end(struct store_copy *copy)
 {
-    if (copy == NULL)
+    if (copy == nullptr)
         return;
     lmdb_view_end_log(copy->view);
     buffer_clear(&copy->log);

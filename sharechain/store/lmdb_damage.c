@@ -23,7 +23,7 @@
 
 struct file_scan {
     const struct lmdb_snapshot *snapshot;
-    struct lmdb_env *new_file; // of a rescue; NULL: the scan only checks
+    struct lmdb_env *new_file; // of a rescue; nullptr: the scan only checks
     struct lmdb_batch rescued; // not written to it yet
     uint8_t *marks;            // one bit for each page that is in a tree, or free
     unsigned tree;
@@ -82,7 +82,7 @@ static bool visit(void *context, struct lmdb_item *item)
     scan->intact[table] += record == LMDB_RECORD_INTACT;
     scan->old[table] += record == LMDB_RECORD_OLD;
     scan->has_seal = scan->has_seal || record == LMDB_RECORD_SEAL;
-    if (scan->new_file != NULL && (record == LMDB_RECORD_INTACT || record == LMDB_RECORD_OLD))
+    if (scan->new_file != nullptr && (record == LMDB_RECORD_INTACT || record == LMDB_RECORD_OLD))
         rescue_record(scan, table, item);
     return scan->result == 0;
 }
@@ -159,7 +159,7 @@ static int scan_file(struct file_scan *scan)
     // table's own page is then cut off, and must be searched for.
     for (size_t i = 0; i < STORE_TABLES_COUNT && scan->damage.is_in_pages; i++)
         scan->is_table_broken[i] = scan->is_table_broken[i] || scan->damage.records[i] > 0;
-    if (scan->damage.is_in_pages && scan->new_file != NULL)
+    if (scan->damage.is_in_pages && scan->new_file != nullptr)
         rescue_unmarked(scan);
     free(scan->marks);
     return scan->result;

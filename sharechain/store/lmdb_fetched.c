@@ -54,7 +54,7 @@ static void drop(struct lmdb_fetched *fetched, struct fetched_range *item)
 
 void lmdb_fetched_free(struct lmdb_fetched *fetched)
 {
-    for (struct fetched_range *item = TAILQ_FIRST(&fetched->by_use), *next; item != NULL;
+    for (struct fetched_range *item = TAILQ_FIRST(&fetched->by_use), *next; item != nullptr;
          item = next) {
         next = TAILQ_NEXT(item, link);
         free_item(item);
@@ -64,27 +64,27 @@ void lmdb_fetched_free(struct lmdb_fetched *fetched)
     free(fetched);
 }
 
-// The first range that ends above the key; NULL if there is none.
+// The first range that ends above the key; nullptr if there is none.
 static struct fetched_range *seek(const struct lmdb_fetched *fetched, enum store_table table,
                                   const void *key, size_t key_size)
 {
     const struct sorted_node *node = sorted_map_seek(fetched->by_end[table], key, key_size);
-    if (node == NULL)
-        return NULL;
+    if (node == nullptr)
+        return nullptr;
     struct fetched_range *item = sorted_node_item(node);
     if (sorted_map_compare(item->range.end, item->range.end_size, key, key_size) > 0)
         return item;
     node = sorted_node_next(node);
-    return node == NULL ? NULL : sorted_node_item(node);
+    return node == nullptr ? nullptr : sorted_node_item(node);
 }
 
 static struct fetched_range *find(const struct lmdb_fetched *fetched, enum store_table table,
                                   const void *key, size_t key_size)
 {
     struct fetched_range *item = seek(fetched, table, key, key_size);
-    if (item == NULL ||
+    if (item == nullptr ||
         sorted_map_compare(item->range.first, item->range.first_size, key, key_size) > 0)
-        return NULL;
+        return nullptr;
     return item;
 }
 
@@ -96,8 +96,8 @@ static bool make_room(struct lmdb_fetched *fetched, struct lmdb_range *range)
 {
     while (sorted_map_compare(range->first, range->first_size, range->end, range->end_size) < 0) {
         struct fetched_range *item = seek(fetched, range->table, range->first, range->first_size);
-        const struct lmdb_range *old = item == NULL ? NULL : &item->range;
-        if (old == NULL ||
+        const struct lmdb_range *old = item == nullptr ? nullptr : &item->range;
+        if (old == nullptr ||
             sorted_map_compare(old->first, old->first_size, range->end, range->end_size) >= 0)
             return true;
         if (sorted_map_compare(old->first, old->first_size, range->first, range->first_size) < 0) {
@@ -131,8 +131,8 @@ const struct lmdb_range *lmdb_fetched_find(struct lmdb_fetched *fetched, enum st
                                            const void *key, size_t key_size)
 {
     struct fetched_range *item = find(fetched, table, key, key_size);
-    if (item == NULL)
-        return NULL;
+    if (item == nullptr)
+        return nullptr;
     item->used_us = thread_clock_us();
     TAILQ_REMOVE(&fetched->by_use, item, link);
     TAILQ_INSERT_TAIL(&fetched->by_use, item, link);
@@ -144,17 +144,17 @@ void lmdb_fetched_forget(struct lmdb_fetched *fetched, const struct store_entry 
     if (entry->sequence > fetched->forgotten[entry->table])
         fetched->forgotten[entry->table] = entry->sequence;
     struct fetched_range *item = find(fetched, entry->table, entry->bytes, entry->key_size);
-    if (item != NULL && item->range.sequence < entry->sequence)
+    if (item != nullptr && item->range.sequence < entry->sequence)
         drop(fetched, item);
 }
 
 // The last range stays whatever its size, or a very large record could never be read.
 void lmdb_fetched_trim(struct lmdb_fetched *fetched)
 {
-    for (struct fetched_range *item = TAILQ_FIRST(&fetched->by_use), *next; item != NULL;
+    for (struct fetched_range *item = TAILQ_FIRST(&fetched->by_use), *next; item != nullptr;
          item = next) {
         next = TAILQ_NEXT(item, link);
-        if ((fetched->bytes <= BYTES_MAX || next == NULL) &&
+        if ((fetched->bytes <= BYTES_MAX || next == nullptr) &&
             thread_clock_us() - item->used_us < UNUSED_US)
             return;
         drop(fetched, item);

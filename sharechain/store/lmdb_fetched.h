@@ -18,7 +18,7 @@ void lmdb_fetched_free(struct lmdb_fetched *fetched);
 // The range is dropped if its table has a put that was committed after the range was read, and that
 // has since left memory.
 void lmdb_fetched_add(struct lmdb_fetched *fetched, const struct lmdb_range *range);
-// The range that contains the key, or NULL. It may have entries outside its first key and end,
+// The range that contains the key, or nullptr. It may have entries outside its first key and end,
 // which the caller ignores. Valid until a call of one of the other functions.
 const struct lmdb_range *lmdb_fetched_find(struct lmdb_fetched *fetched, enum store_table table,
                                            const void *key, size_t key_size);

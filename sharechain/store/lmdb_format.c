@@ -56,9 +56,10 @@ struct page_ref {
 };
 
 struct page_node {
-    struct lmdb_item item; // of a branch: only the key. The value is NULL if it has its own pages
-    uint64_t page;         // the child of a branch, or the first page of such a value
-    uint32_t pages_count;  // of such a value, after find_value
+    struct lmdb_item
+        item;             // of a branch: only the key. The value is nullptr if it has its own pages
+    uint64_t page;        // the child of a branch, or the first page of such a value
+    uint32_t pages_count; // of such a value, after find_value
 };
 
 // The keys of one leaf. A zeroed struct contains none.
@@ -150,7 +151,7 @@ int lmdb_pages_read(const struct lmdb_pages *pages, uint64_t offset, void *out, 
     if (pages->must_not_wait)
         return read_at_once(pages, offset, out, size);
     int result = read_waiting(pages, offset, out, size);
-    if (result != EIO || pages->unreadable == NULL || offset <= pages->size)
+    if (result != EIO || pages->unreadable == nullptr || offset <= pages->size)
         return result;
     // The kernel may have read ahead into one large folio, which a bad sector fails as a whole.
     (void)posix_fadvise(pages->fd, (off_t)(offset / FOLIO_BYTES * FOLIO_BYTES), FOLIO_BYTES,
@@ -288,7 +289,7 @@ void lmdb_cache_reset(struct lmdb_cache *cache)
 void lmdb_cache_clear(struct lmdb_cache *cache)
 {
     free(cache->bytes);
-    *cache = (struct lmdb_cache){.bytes = NULL};
+    *cache = (struct lmdb_cache){.bytes = nullptr};
 }
 
 // A damaged branch may claim a page that another one has loaded, so the claim is checked each time.
@@ -296,7 +297,7 @@ static bool load_cached(const struct lmdb_pages *pages, const struct page_ref *r
 {
     struct lmdb_cache *cache = pages->cache;
     size_t slot = 0;
-    if (cache == NULL)
+    if (cache == nullptr)
         return false;
     while (slot < LMDB_CACHE_PAGES && cache->numbers[slot] != ref->number)
         slot++;
@@ -313,7 +314,7 @@ static void add_to_cache(const struct lmdb_pages *pages, uint64_t number, const 
     struct lmdb_cache *cache = pages->cache;
     if (cache->page_size != pages->size) {
         lmdb_cache_clear(cache);
-        cache->bytes = memory_resize(NULL, LMDB_CACHE_PAGES, pages->size);
+        cache->bytes = memory_resize(nullptr, LMDB_CACHE_PAGES, pages->size);
         cache->page_size = pages->size;
     }
     size_t slot = 0;
@@ -336,7 +337,7 @@ static int load_page(const struct lmdb_pages *pages, const struct page_ref *ref,
         return result;
     bool is_valid = has_valid_header(page, pages->size, ref) &&
                     has_valid_nodes(page, pages->size, ref) && has_valid_keys(page, ref);
-    if (is_valid && pages->cache != NULL)
+    if (is_valid && pages->cache != nullptr)
         add_to_cache(pages, ref->number, page);
     return is_valid ? 0 : LMDB_DAMAGED;
 }
@@ -367,7 +368,7 @@ static bool guess_node(const struct lmdb_pages *pages, const uint8_t *page, size
 static int find_value(const struct lmdb_pages *pages, struct page_node *node)
 {
     uint8_t header[HEADER_SIZE];
-    if (node->item.value != NULL)
+    if (node->item.value != nullptr)
         return 0;
     if (node->page < LMDB_META_PAGES || node->page >= pages->count)
         return LMDB_DAMAGED;
@@ -387,7 +388,7 @@ static int find_value(const struct lmdb_pages *pages, struct page_node *node)
 static int read_value(const struct lmdb_pages *pages, struct page_node *node, struct buffer *space)
 {
     int result = find_value(pages, node);
-    if (result != 0 || node->item.value != NULL)
+    if (result != 0 || node->item.value != nullptr)
         return result;
     buffer_reset(space);
     bool has_room = buffer_reserve(space, node->item.value_size + 1);
@@ -400,7 +401,7 @@ static int read_value(const struct lmdb_pages *pages, struct page_node *node, st
 int lmdb_pages_search(const struct lmdb_pages *pages, uint64_t number, lmdb_visitor *visitor,
                       void *context)
 {
-    uint8_t *page = memory_resize(NULL, 1, pages->size);
+    uint8_t *page = memory_resize(nullptr, 1, pages->size);
     struct page_node node;
     size_t index = 0;
     struct buffer value = buffer_init(SIZE_MAX);
@@ -479,8 +480,9 @@ static bool note(struct walker *walker, int result)
         return true;
     const struct lmdb_walk *walk = walker->walk;
     walker->result = result;
-    walker->is_over = result != LMDB_DAMAGED || (walk->marks == NULL && walk->skipped == NULL);
-    if (walk->skipped != NULL)
+    walker->is_over =
+        result != LMDB_DAMAGED || (walk->marks == nullptr && walk->skipped == nullptr);
+    if (walk->skipped != nullptr)
         ++*walk->skipped;
     return false;
 }
@@ -489,7 +491,7 @@ static bool note(struct walker *walker, int result)
 static void mark(struct walker *walker, uint64_t first, uint64_t count)
 {
     uint8_t *marks = walker->walk->marks;
-    if (marks != NULL && count > 0 && !lmdb_pages_mark(walker->pages, marks, first, count))
+    if (marks != nullptr && count > 0 && !lmdb_pages_mark(walker->pages, marks, first, count))
         walker->result = LMDB_DAMAGED;
 }
 
@@ -539,7 +541,7 @@ int lmdb_tree_walk(const struct lmdb_snapshot *snapshot, const struct lmdb_walk 
         .pages = &snapshot->pages, .walk = walk, .result = check_tree(snapshot, walk->tree)};
     if (walker.result != 0 || root.height == 0)
         return walker.result;
-    walker.path = memory_resize(NULL, root.height, snapshot->pages.size);
+    walker.path = memory_resize(nullptr, root.height, snapshot->pages.size);
     walker.value = buffer_init(SIZE_MAX);
     walk_page(&walker, &root, walk->from);
     buffer_clear(&walker.value);
@@ -612,7 +614,7 @@ static int check_path(const struct lmdb_snapshot *snapshot, unsigned tree, struc
     *span = (struct leaf_span){.is_set = true};
     if (ref.height == 0)
         return 0;
-    uint8_t *path = memory_resize(NULL, ref.height, pages->size), *page = path;
+    uint8_t *path = memory_resize(nullptr, ref.height, pages->size), *page = path;
     result = load_page(pages, &ref, page);
     for (; result == 0 && ref.height > 1; page += pages->size)
         result = descend(pages, page, &ref, key);
@@ -627,7 +629,7 @@ int lmdb_tree_find_last(const struct lmdb_snapshot *snapshot, unsigned tree,
                         uint8_t key[STORE_KEY_SIZE_MAX], size_t *size)
 {
     struct leaf_span span = {.is_set = false};
-    int result = check_path(snapshot, tree, (struct lmdb_key){NULL, 0}, &span);
+    int result = check_path(snapshot, tree, (struct lmdb_key){nullptr, 0}, &span);
     *size = copy_key((struct lmdb_key){span.last, result == 0 ? span.last_size : 0}, key);
     return result;
 }
@@ -642,7 +644,7 @@ int lmdb_tree_check_paths(const struct lmdb_snapshot *snapshot, const struct sto
         struct leaf_span *span = &spans[entry->table];
         const struct lmdb_key key = {entry->bytes, entry->key_size};
         if (!span->is_set)
-            result = check_path(snapshot, entry->table, (struct lmdb_key){NULL, 0}, span);
+            result = check_path(snapshot, entry->table, (struct lmdb_key){nullptr, 0}, span);
         if (result == 0)
             result = check_path(snapshot, entry->table, key, span);
         if (entry == last)

@@ -43,9 +43,9 @@ struct lmdb_pages {
     int fd;
     size_t size;              // of one page
     uint64_t count;           // all valid page numbers are below this
-    struct lmdb_cache *cache; // may be NULL; for the trees of the store's tables only
+    struct lmdb_cache *cache; // may be nullptr; for the trees of the store's tables only
     bool must_not_wait;       // a read fails with EAGAIN unless its bytes are in the kernel's cache
-    struct lmdb_unreadable *unreadable; // see lmdb_pages_read; NULL: EIO is never damage
+    struct lmdb_unreadable *unreadable; // see lmdb_pages_read; nullptr: EIO is never damage
 };
 
 // The trees of the store's tables have the numbers of enum store_table. LMDB's two trees follow.
@@ -94,10 +94,10 @@ struct lmdb_walk {
     struct lmdb_key end; // no page or value is read for this key and higher ones
     lmdb_visitor *visitor;
     void *context;
-    // NULL, or one bit for each page. The walk then marks its pages, counts a page that is marked
-    // already as damage, and continues past damage.
+    // nullptr, or one bit for each page. The walk then marks its pages, counts a page that is
+    // marked already as damage, and continues past damage.
     uint8_t *marks;
-    size_t *skipped; // if not NULL, the walk continues past damaged pages, and counts them here
+    size_t *skipped; // if not nullptr, the walk continues past damaged pages, and counts them here
 };
 
 // Visits records in key order.

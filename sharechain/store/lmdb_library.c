@@ -86,7 +86,7 @@ static int write_entry(const struct lmdb_env *env, MDB_txn *txn, const struct st
     if (!entry->is_removal)
         return write_record(env, txn, entry->table, &item);
     MDB_val key = borrow(item.key, item.key_size);
-    int result = mdb_del(txn, env->tables[entry->table], &key, NULL);
+    int result = mdb_del(txn, env->tables[entry->table], &key, nullptr);
     return result == MDB_NOTFOUND ? 0 : result;
 }
 
@@ -105,7 +105,7 @@ static int open_tables(struct lmdb_env *env, uint32_t schema)
     bool is_new = schema != 0;
     const struct lmdb_item seal = LMDB_SEAL;
     MDB_txn *txn;
-    int result = mdb_txn_begin(env->env, NULL, is_new ? 0 : MDB_RDONLY, &txn);
+    int result = mdb_txn_begin(env->env, nullptr, is_new ? 0 : MDB_RDONLY, &txn);
     if (result != 0)
         return result;
     for (enum store_table i = 0; i < STORE_TABLES_COUNT && result == 0; i++)
@@ -120,7 +120,7 @@ static int open_tables(struct lmdb_env *env, uint32_t schema)
 static int open_file(struct lmdb_env *out, const char *path, uint64_t map_size, uint32_t schema)
 {
     MDB_envinfo info = {};
-    *out = (struct lmdb_env){.env = NULL};
+    *out = (struct lmdb_env){.env = nullptr};
     int result = mdb_env_create(&out->env);
     if (result == 0)
         result = mdb_env_set_maxdbs(out->env, STORE_TABLES_COUNT);
@@ -152,7 +152,7 @@ static int write_entries(struct lmdb_env *env, const struct store_entry *first,
                          const struct store_entry *last)
 {
     MDB_txn *txn;
-    int result = mdb_txn_begin(env->env, NULL, 0, &txn);
+    int result = mdb_txn_begin(env->env, nullptr, 0, &txn);
     if (result != 0)
         return result;
     if (env->new_schema != 0)
@@ -195,16 +195,16 @@ uint64_t lmdb_library_count(const struct lmdb_env *env, enum store_table table)
 {
     MDB_txn *txn;
     MDB_stat stat = {};
-    if (mdb_txn_begin(env->env, NULL, MDB_RDONLY, &txn) == 0)
+    if (mdb_txn_begin(env->env, nullptr, MDB_RDONLY, &txn) == 0)
         (void)finish(txn, mdb_stat(txn, env->tables[table], &stat));
     return stat.ms_entries;
 }
 
 void lmdb_library_close(struct lmdb_env *env)
 {
-    if (env->env != NULL)
+    if (env->env != nullptr)
         mdb_env_close(env->env);
-    env->env = NULL;
+    env->env = nullptr;
 }
 
 void lmdb_batch_add(struct lmdb_batch *batch, enum store_table table, const struct lmdb_item *item,
@@ -213,26 +213,26 @@ void lmdb_batch_add(struct lmdb_batch *batch, enum store_table table, const stru
     struct store_entry *entry = store_entry_new(table, item->key, item->key_size, item->value,
                                                 is_removal ? 0 : item->value_size);
     entry->is_removal = is_removal;
-    *(batch->first == NULL ? &batch->first : &batch->last->next) = entry;
+    *(batch->first == nullptr ? &batch->first : &batch->last->next) = entry;
     batch->last = entry;
     batch->bytes += sizeof *entry + store_entry_size(entry);
 }
 
 int lmdb_batch_write(struct lmdb_batch *batch, struct lmdb_env *env)
 {
-    int result = batch->first == NULL ? 0 : lmdb_library_write(env, batch->first, batch->last);
+    int result = batch->first == nullptr ? 0 : lmdb_library_write(env, batch->first, batch->last);
     lmdb_batch_clear(batch);
     return result;
 }
 
 void lmdb_batch_clear(struct lmdb_batch *batch)
 {
-    while (batch->first != NULL) {
+    while (batch->first != nullptr) {
         struct store_entry *next = batch->first->next;
         free(batch->first);
         batch->first = next;
     }
-    *batch = (struct lmdb_batch){.first = NULL};
+    *batch = (struct lmdb_batch){.first = nullptr};
 }
 
 bool lmdb_result_is_full(int result)
@@ -262,5 +262,5 @@ bool lmdb_result_describe(int result, const char *path, struct error *error)
                          path, reason);
     const char *advice = shortage_text_of_file(result);
     return error_set(error, "cannot create or open %s (%s): %s", path, reason,
-                     advice != NULL ? advice : "check the disk and the directory's permissions");
+                     advice != nullptr ? advice : "check the disk and the directory's permissions");
 }

@@ -12,7 +12,7 @@ struct MDB_env;
 
 // A file that LMDB has open, in LMDB's words an environment.
 struct lmdb_env {
-    struct MDB_env *env; // NULL: closed
+    struct MDB_env *env; // nullptr: closed
     unsigned tables[STORE_TABLES_COUNT];
     uint64_t map_size;
     // The caller may set these two.

@@ -106,7 +106,7 @@ bool lmdb_lock_open(struct lmdb_lock *lock, const char *path, int shared, struct
 
 void lmdb_lock_close(struct lmdb_lock *lock)
 {
-    if (lock->path == NULL)
+    if (lock->path == nullptr)
         return;
     if (lock->fd >= 0)
         close(lock->fd);

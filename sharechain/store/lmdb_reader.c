@@ -37,7 +37,7 @@ struct lmdb_reader {
 
 static void wake(const struct lmdb_reader *reader)
 {
-    if (reader->options.wake != NULL && reader->thread.state == LMDB_THREAD_RUNNING)
+    if (reader->options.wake != nullptr && reader->thread.state == LMDB_THREAD_RUNNING)
         reader->options.wake(reader->options.context);
 }
 
@@ -72,7 +72,7 @@ static void *run(void *context)
         }
     }
     lmdb_thread_end(&reader->thread);
-    return NULL;
+    return nullptr;
 }
 
 static bool is_requested(const struct lmdb_reader *reader, const struct lmdb_range *wanted)
@@ -216,10 +216,10 @@ static bool begin_part(struct lmdb_cursor *cursor)
     struct lmdb_range *remainder = &cursor->remainder;
     cursor->fetched = lmdb_fetched_find(cursor->reader->fetched, remainder->table, remainder->first,
                                         remainder->first_size);
-    if (cursor->fetched == NULL && !read_part(cursor))
+    if (cursor->fetched == nullptr && !read_part(cursor))
         return false;
     const struct buffer *entries =
-        cursor->fetched != NULL ? &cursor->fetched->entries : &remainder->entries;
+        cursor->fetched != nullptr ? &cursor->fetched->entries : &remainder->entries;
     cursor->entries = reader_init(entries->data, entries->size);
     if (remainder->bytes_max < PART_BYTES_MAX)
         remainder->bytes_max *= PART_GROWTH;
@@ -230,7 +230,7 @@ static bool begin_part(struct lmdb_cursor *cursor)
 static bool end_part(struct lmdb_cursor *cursor)
 {
     struct lmdb_range *remainder = &cursor->remainder;
-    if (cursor->fetched != NULL) {
+    if (cursor->fetched != nullptr) {
         remainder->first_size = cursor->fetched->end_size;
         memcpy(remainder->first, cursor->fetched->end, remainder->first_size);
     } else if (!remainder->has_more) {
@@ -249,7 +249,7 @@ static bool next_in_part(struct lmdb_cursor *cursor)
     const struct lmdb_range *remainder = &cursor->remainder, *fetched = cursor->fetched;
     struct lmdb_item *item = &cursor->item;
     while (lmdb_range_next(&cursor->entries, item)) {
-        if (fetched == NULL)
+        if (fetched == nullptr)
             return true;
         if (sorted_map_compare(item->key, item->key_size, remainder->first,
                                remainder->first_size) >= 0)
@@ -347,12 +347,12 @@ struct lmdb_reader *lmdb_reader_start(const struct lmdb_reader_options *options)
     if (lmdb_thread_start(&reader->thread, run, reader))
         return reader;
     free_reader(reader);
-    return NULL;
+    return nullptr;
 }
 
 bool lmdb_reader_stop(struct lmdb_reader *reader, unsigned timeout_ms)
 {
-    if (reader == NULL)
+    if (reader == nullptr)
         return true;
     if (!lmdb_thread_stop(&reader->thread, timeout_ms))
         return false;

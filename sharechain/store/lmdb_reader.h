@@ -19,14 +19,14 @@ struct lmdb_reader;
 struct lmdb_reader_options {
     struct lmdb_view *view; // borrowed
     unsigned silent_ms;
-    void (*wake)(void *context); // as in store_lmdb_options; may be NULL
+    void (*wake)(void *context); // as in store_lmdb_options; may be nullptr
     void *context;
 };
 
-// Reads wait for the disk until lmdb_reader_end_start. Returns NULL if no thread can be created.
+// Reads wait for the disk until lmdb_reader_end_start. Returns nullptr if no thread can be created.
 struct lmdb_reader *lmdb_reader_start(const struct lmdb_reader_options *options);
 // False if the disk does not respond within timeout_ms: the thread then still uses the reader and
-// its view. Accepts NULL.
+// its view. Accepts nullptr.
 bool lmdb_reader_stop(struct lmdb_reader *reader, unsigned timeout_ms);
 
 // See store_end_start and store_reading.
@@ -51,7 +51,7 @@ struct lmdb_cursor {
     size_t count_max;            // the entries that the caller expects to need; 0: unknown
     size_t count;                // entries returned so far
     bool is_get;                 // the reader thread then also fetches the key's neighbours
-    const struct lmdb_range *fetched; // the present part; NULL: it is in `remainder`
+    const struct lmdb_range *fetched; // the present part; nullptr: it is in `remainder`
     struct reader entries;
     struct lmdb_item item; // the last result of lmdb_cursor_next
 };

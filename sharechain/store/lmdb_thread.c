@@ -11,7 +11,7 @@ static void clear(struct lmdb_thread *thread)
 
 bool lmdb_thread_start(struct lmdb_thread *thread, void *(*run)(void *), void *context)
 {
-    pthread_mutex_init(&thread->mutex, NULL);
+    pthread_mutex_init(&thread->mutex, nullptr);
     thread_condition_init(&thread->changed);
     thread_condition_init(&thread->done);
     bool is_started = thread_start(&thread->id, run, context);
@@ -39,7 +39,7 @@ bool lmdb_thread_stop(struct lmdb_thread *thread, unsigned timeout_ms)
     bool has_ended = thread->state == LMDB_THREAD_ENDED;
     pthread_mutex_unlock(&thread->mutex);
     if (has_ended) {
-        pthread_join(thread->id, NULL);
+        pthread_join(thread->id, nullptr);
         clear(thread);
     } else {
         pthread_detach(thread->id);

@@ -43,7 +43,7 @@ struct lmdb_view {
     enum log_state log_state;
     struct buffer log;
     uint64_t committed; // the sequence number of the last published put
-    // The waiting puts that the copy still needs; waiting_next is NULL after the last one.
+    // The waiting puts that the copy still needs; waiting_next is nullptr after the last one.
     const struct store_entry *waiting_next;
     uint64_t waiting_until; // the sequence number of the last one; 0: there are none
     bool is_log_closed;
@@ -53,11 +53,11 @@ struct lmdb_view {
 struct lmdb_view *lmdb_view_new(void)
 {
     struct lmdb_view *view = memory_new(1, sizeof *view);
-    pthread_mutex_init(&view->turn_mutex, NULL);
-    pthread_mutex_init(&view->mutex, NULL);
-    pthread_mutex_init(&view->loop_mutex, NULL);
-    pthread_mutex_init(&view->log_mutex, NULL);
-    pthread_cond_init(&view->has_committed, NULL);
+    pthread_mutex_init(&view->turn_mutex, nullptr);
+    pthread_mutex_init(&view->mutex, nullptr);
+    pthread_mutex_init(&view->loop_mutex, nullptr);
+    pthread_mutex_init(&view->log_mutex, nullptr);
+    pthread_cond_init(&view->has_committed, nullptr);
     view->for_threads.snapshot.pages.fd = -1;
     return view;
 }
@@ -111,7 +111,7 @@ static void lock_in_turn(struct lmdb_view *view)
 static const struct store_entry *waiting_after(const struct lmdb_view *view,
                                                const struct store_entry *entry)
 {
-    return entry->sequence < view->waiting_until ? entry->next : NULL;
+    return entry->sequence < view->waiting_until ? entry->next : nullptr;
 }
 
 // Appends a commit to the log of a copy. The copy then takes the waiting puts after this commit
@@ -144,7 +144,7 @@ static void replace(struct published *published, const struct lmdb_snapshot *sna
     published->snapshot.pages.cache = &published->cache;
     published->snapshot.pages.unreadable = &published->unreadable;
     lmdb_cache_reset(&published->cache);
-    if (newest != NULL)
+    if (newest != nullptr)
         published->sequence = newest->sequence;
 }
 
@@ -153,7 +153,7 @@ static void replace(struct published *published, const struct lmdb_snapshot *sna
 void lmdb_view_publish(struct lmdb_view *view, const struct lmdb_snapshot *snapshot,
                        const struct store_entry *first, const struct store_entry *last)
 {
-    const struct store_entry *newest = first == NULL ? NULL : last;
+    const struct store_entry *newest = first == nullptr ? nullptr : last;
     pthread_mutex_lock(&view->loop_mutex);
     replace(&view->for_loop, snapshot, newest);
     view->for_loop.snapshot.pages.must_not_wait = true;
@@ -164,7 +164,7 @@ void lmdb_view_publish(struct lmdb_view *view, const struct lmdb_snapshot *snaps
         view->has_damaged_page = false;
     replace(&view->for_threads, snapshot, newest);
     view->lost_tables |= snapshot->lost_tables;
-    if (first != NULL) {
+    if (first != nullptr) {
         log_entries(view, first, last);
         pthread_cond_broadcast(&view->has_committed);
     }
@@ -235,7 +235,7 @@ static int read_range(struct lmdb_view *view, const struct published *published,
                                    .end = {range->end, range->end_size},
                                    .visitor = read_record,
                                    .context = &read,
-                                   .skipped = range->skips_damage ? &range->skipped : NULL};
+                                   .skipped = range->skips_damage ? &range->skipped : nullptr};
     range->has_more = false;
     range->visited = range->damaged = range->skipped = 0;
     range->sequence = published->sequence;
@@ -293,9 +293,9 @@ bool lmdb_view_begin_log(struct lmdb_view *view, size_t size_max, const struct s
         view->log = buffer_init(size_max);
         view->lost_tables = 0;
         view->log_state = LOG_COMPLETE;
-        view->waiting_until = first == NULL ? 0 : last->sequence;
+        view->waiting_until = first == nullptr ? 0 : last->sequence;
         // The writer thread publishes a commit before it counts its puts as done.
-        while (first != NULL && first->sequence <= view->committed)
+        while (first != nullptr && first->sequence <= view->committed)
             first = waiting_after(view, first);
         view->waiting_next = first;
     }
@@ -327,13 +327,13 @@ static enum lmdb_log take_log(struct lmdb_view *view, size_t fill_size, struct b
         return LMDB_LOG_OVERFLOWED;
     write_bytes(out, view->log.data, view->log.size);
     buffer_clear(&view->log);
-    while (view->waiting_next != NULL && out->size < fill_size) {
+    while (view->waiting_next != nullptr && out->size < fill_size) {
         const struct store_entry *entry = view->waiting_next;
         const struct lmdb_item item = lmdb_item_of(entry);
         lmdb_change_encode(entry->table, entry->is_removal, &item, out);
         view->waiting_next = waiting_after(view, entry);
     }
-    return view->waiting_next == NULL ? LMDB_LOG_ALL : LMDB_LOG_MORE;
+    return view->waiting_next == nullptr ? LMDB_LOG_ALL : LMDB_LOG_MORE;
 }
 
 enum lmdb_log lmdb_view_take_log(struct lmdb_view *view, size_t fill_size, struct buffer *out)

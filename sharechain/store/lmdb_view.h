@@ -18,7 +18,7 @@ struct lmdb_view *lmdb_view_new(void);
 // is in progress. Returns false and changes nothing if a read does not end within two seconds.
 bool lmdb_view_close(struct lmdb_view *view);
 // Replaces the snapshot that reads use; afterwards no read uses the descriptor of the previous one.
-// The entries from first to last are the puts that the snapshot adds; first is NULL for none.
+// The entries from first to last are the puts that the snapshot adds; first is nullptr for none.
 void lmdb_view_publish(struct lmdb_view *view, const struct lmdb_snapshot *snapshot,
                        const struct store_entry *first, const struct store_entry *last);
 
@@ -64,8 +64,9 @@ bool lmdb_view_take_damaged_record(struct lmdb_view *view);
 // copy does not return to keys that it has read. Only lmdb_view_restart_log waits for the disk.
 //
 // Begins an empty log. Returns false if there is one already. The entries from first to last are
-// the *waiting* puts, which may not be on disk yet; first is NULL for none. They can have hundreds
-// of megabytes, so each is only borrowed, until its commit is published or lmdb_view_close_log.
+// the *waiting* puts, which may not be on disk yet; first is nullptr for none. They can have
+// hundreds of megabytes, so each is only borrowed, until its commit is published or
+// lmdb_view_close_log.
 bool lmdb_view_begin_log(struct lmdb_view *view, size_t size_max, const struct store_entry *first,
                          const struct store_entry *last);
 // Waits up to two seconds for the commit of the put with this sequence number, and returns whether

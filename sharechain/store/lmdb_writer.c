@@ -66,7 +66,7 @@ static void flush(struct lmdb_writer *writer)
 // The earliest start of the next batch; UINT64_MAX: there is none.
 static uint64_t batch_due_us(const struct lmdb_writer *writer)
 {
-    if (writer->waiting == NULL || writer->is_held)
+    if (writer->waiting == nullptr || writer->is_held)
         return UINT64_MAX;
     if (writer->flushed <= writer->durable)
         return writer->delayed_us;
@@ -76,7 +76,7 @@ static uint64_t batch_due_us(const struct lmdb_writer *writer)
 // The callback runs without the mutex, so that the woken event loop does not have to wait for it.
 static void wake(struct lmdb_writer *writer)
 {
-    if (writer->options.wake == NULL)
+    if (writer->options.wake == nullptr)
         return;
     pthread_mutex_unlock(&writer->thread.mutex);
     writer->options.wake(writer->options.context);
@@ -124,7 +124,7 @@ static struct commit_batch take_batch(struct lmdb_writer *writer)
 {
     struct commit_batch batch = {.first = writer->waiting, .last = writer->waiting};
     batch.bytes = store_entry_size(batch.last);
-    for (unsigned count = 1; batch.last->next != NULL && count < BATCH_ENTRIES; count++) {
+    for (unsigned count = 1; batch.last->next != nullptr && count < BATCH_ENTRIES; count++) {
         if (batch.bytes >= BATCH_BYTES)
             break;
         batch.last = batch.last->next;
@@ -180,12 +180,12 @@ static void *run(void *context)
             wait_for_retry(writer);
     }
     lmdb_thread_end(&writer->thread);
-    return NULL;
+    return nullptr;
 }
 
 static void free_writer(struct lmdb_writer *writer)
 {
-    while (writer->oldest != NULL) {
+    while (writer->oldest != nullptr) {
         struct store_entry *next = writer->oldest->next;
         free(writer->oldest);
         writer->oldest = next;
@@ -200,12 +200,12 @@ struct lmdb_writer *lmdb_writer_start(const struct lmdb_writer_options *options)
     if (lmdb_thread_start(&writer->thread, run, writer))
         return writer;
     free_writer(writer);
-    return NULL;
+    return nullptr;
 }
 
 bool lmdb_writer_stop(struct lmdb_writer *writer, unsigned timeout_ms)
 {
-    if (writer == NULL)
+    if (writer == nullptr)
         return true;
     if (!lmdb_thread_stop(&writer->thread, timeout_ms))
         return false;
@@ -218,13 +218,13 @@ uint64_t lmdb_writer_add(struct lmdb_writer *writer, struct store_entry *entry)
     pthread_mutex_lock(&writer->thread.mutex);
     uint64_t sequence = ++writer->sequence;
     entry->sequence = sequence;
-    if (writer->newest != NULL)
+    if (writer->newest != nullptr)
         writer->newest->next = entry;
     else
         writer->oldest = entry;
     writer->newest = entry;
     writer->pending_bytes += store_entry_size(entry);
-    if (writer->waiting == NULL)
+    if (writer->waiting == nullptr)
         writer->waiting = entry;
     writer->delayed_bytes += store_entry_size(entry);
     if (writer->delayed_bytes >= FLUSH_BYTES || sequence - writer->flushed >= FLUSH_ENTRIES) {
@@ -242,12 +242,12 @@ struct store_entry *lmdb_writer_take_done(struct lmdb_writer *writer)
 {
     pthread_mutex_lock(&writer->thread.mutex);
     struct store_entry *entry = writer->oldest;
-    if (entry != NULL && entry->sequence <= writer->durable) {
+    if (entry != nullptr && entry->sequence <= writer->durable) {
         writer->oldest = entry->next;
         if (writer->newest == entry)
-            writer->newest = NULL;
+            writer->newest = nullptr;
     } else {
-        entry = NULL;
+        entry = nullptr;
     }
     pthread_mutex_unlock(&writer->thread.mutex);
     return entry;

@@ -23,23 +23,23 @@ struct lmdb_writer_options {
     struct lmdb_committer *committer; // borrowed
     unsigned delay_ms;
     unsigned retry_ms;
-    void (*wake)(void *context); // as in store_lmdb_options; may be NULL
+    void (*wake)(void *context); // as in store_lmdb_options; may be nullptr
     void *context;
 };
 
-// Returns NULL if no thread can be created.
+// Returns nullptr if no thread can be created.
 struct lmdb_writer *lmdb_writer_start(const struct lmdb_writer_options *options);
 // Stops the thread after its current batch and frees the writer with its entries. False if the disk
 // does not respond within timeout_ms: the thread then still uses the writer and its file. Accepts
-// NULL.
+// nullptr.
 bool lmdb_writer_stop(struct lmdb_writer *writer, unsigned timeout_ms);
 
 // Takes ownership of the entry, numbers it and appends it.
 uint64_t lmdb_writer_add(struct lmdb_writer *writer, struct store_entry *entry);
-// Returns the oldest entry that is on disk, for the caller to free; NULL if there is none.
+// Returns the oldest entry that is on disk, for the caller to free; nullptr if there is none.
 struct store_entry *lmdb_writer_take_done(struct lmdb_writer *writer);
-// Returns the oldest entry that is not on disk, or NULL, and sets the newest one. They are linked
-// by next, and each stays valid until lmdb_writer_take_done returns it.
+// Returns the oldest entry that is not on disk, or nullptr, and sets the newest one. They are
+// linked by next, and each stays valid until lmdb_writer_take_done returns it.
 const struct store_entry *lmdb_writer_waiting(struct lmdb_writer *writer,
                                               const struct store_entry **last);
 

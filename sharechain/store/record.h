@@ -100,7 +100,7 @@ enum record_carry record_carry(enum record_kind kind);
 // The bytes that precede the keys of a kind in its table.
 struct bytes_view record_prefix(enum record_kind kind);
 
-#define RECORD_NO_KEY ((struct bytes_view){NULL, 0})
+#define RECORD_NO_KEY ((struct bytes_view){nullptr, 0})
 // The end of the error message when a failed read prevents the start. It follows the records' name.
 #define RECORD_UNREADABLE " cannot be read from the store: check the disk of the data directory"
 

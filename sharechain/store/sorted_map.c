@@ -39,10 +39,10 @@ struct sorted_map *sorted_map_new(void)
 
 void sorted_map_free(struct sorted_map *map)
 {
-    if (map == NULL)
+    if (map == nullptr)
         return;
     struct sorted_node *node = map->head;
-    while (node != NULL) {
+    while (node != nullptr) {
         struct sorted_node *next = node->next[0];
         free(node);
         node = next;
@@ -69,18 +69,18 @@ int sorted_map_compare(const void *a, size_t a_size, const void *b, size_t b_siz
     return (a_size > b_size) - (a_size < b_size);
 }
 
-// The last node before this key on the lowest level. before[] (may be NULL) receives that of each
-// level in use.
+// The last node before this key on the lowest level. before[] (may be nullptr) receives that of
+// each level in use.
 static struct sorted_node *descend(const struct sorted_map *map, const void *key, size_t key_size,
                                    struct sorted_node *before[HEIGHT_MAX])
 {
     struct sorted_node *node = map->head;
     for (unsigned level = map->height; level-- > 0;) {
         const struct sorted_node *next;
-        while ((next = node->next[level]) != NULL &&
+        while ((next = node->next[level]) != nullptr &&
                sorted_map_compare(next->key, next->key_size, key, key_size) < 0)
             node = node->next[level];
-        if (before != NULL)
+        if (before != nullptr)
             before[level] = node;
     }
     return node;
@@ -88,13 +88,13 @@ static struct sorted_node *descend(const struct sorted_map *map, const void *key
 
 static bool has_key(const struct sorted_node *node, const void *key, size_t key_size)
 {
-    return node != NULL && sorted_map_compare(node->key, node->key_size, key, key_size) == 0;
+    return node != nullptr && sorted_map_compare(node->key, node->key_size, key, key_size) == 0;
 }
 
 void *sorted_map_find(const struct sorted_map *map, const void *key, size_t key_size)
 {
-    const struct sorted_node *node = descend(map, key, key_size, NULL)->next[0];
-    return has_key(node, key, key_size) ? node->item : NULL;
+    const struct sorted_node *node = descend(map, key, key_size, nullptr)->next[0];
+    return has_key(node, key, key_size) ? node->item : nullptr;
 }
 
 static unsigned random_height(struct sorted_map *map)
@@ -110,7 +110,7 @@ static unsigned random_height(struct sorted_map *map)
 
 void *sorted_map_set(struct sorted_map *map, const void *key, size_t key_size, void *item)
 {
-    assert(item != NULL);
+    assert(item != nullptr);
     struct sorted_node *before[HEIGHT_MAX];
     struct sorted_node *node = descend(map, key, key_size, before)->next[0];
     if (has_key(node, key, key_size)) {
@@ -130,7 +130,7 @@ void *sorted_map_set(struct sorted_map *map, const void *key, size_t key_size, v
         node->next[level] = before[level]->next[level];
         before[level]->next[level] = node;
     }
-    return NULL;
+    return nullptr;
 }
 
 void *sorted_map_remove(struct sorted_map *map, const void *key, size_t key_size)
@@ -138,7 +138,7 @@ void *sorted_map_remove(struct sorted_map *map, const void *key, size_t key_size
     struct sorted_node *before[HEIGHT_MAX];
     struct sorted_node *node = descend(map, key, key_size, before)->next[0];
     if (!has_key(node, key, key_size))
-        return NULL;
+        return nullptr;
     // A node is linked on every level up to its height.
     for (unsigned level = 0; level < map->height && before[level]->next[level] == node; level++)
         before[level]->next[level] = node->next[level];
@@ -150,7 +150,7 @@ void *sorted_map_remove(struct sorted_map *map, const void *key, size_t key_size
 const struct sorted_node *sorted_map_seek(const struct sorted_map *map, const void *key,
                                           size_t key_size)
 {
-    return descend(map, key, key_size, NULL)->next[0];
+    return descend(map, key, key_size, nullptr)->next[0];
 }
 
 const struct sorted_node *sorted_node_next(const struct sorted_node *node)

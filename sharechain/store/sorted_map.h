@@ -13,17 +13,18 @@ struct sorted_map;
 struct sorted_node; // a position in the map, valid until its key is removed
 
 struct sorted_map *sorted_map_new(void);
-// Does not free the items. Accepts NULL.
+// Does not free the items. Accepts nullptr.
 void sorted_map_free(struct sorted_map *map);
 
-// Returns NULL if the key is not in the map.
+// Returns nullptr if the key is not in the map.
 void *sorted_map_find(const struct sorted_map *map, const void *key, size_t key_size);
-// key is part of item, which must not be NULL. Returns the previous item with this key, or NULL.
+// key is part of item, which must not be nullptr. Returns the previous item with this key, or
+// nullptr.
 void *sorted_map_set(struct sorted_map *map, const void *key, size_t key_size, void *item);
-// Returns the removed item, or NULL.
+// Returns the removed item, or nullptr.
 void *sorted_map_remove(struct sorted_map *map, const void *key, size_t key_size);
 
-// The first position with a key >= this one (size 0: the first of all). NULL if there is none.
+// The first position with a key >= this one (size 0: the first of all). nullptr if there is none.
 const struct sorted_node *sorted_map_seek(const struct sorted_map *map, const void *key,
                                           size_t key_size);
 const struct sorted_node *sorted_node_next(const struct sorted_node *node);

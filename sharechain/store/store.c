@@ -12,17 +12,17 @@
 static void check_key(enum store_table table, const void *key, size_t key_size)
 {
     assert((unsigned)table < STORE_TABLES_COUNT);
-    assert(key != NULL && key_size >= 1 && key_size <= STORE_KEY_SIZE_MAX);
+    assert(key != nullptr && key_size >= 1 && key_size <= STORE_KEY_SIZE_MAX);
 }
 
 struct store_entry *store_entry_new(enum store_table table, const void *key, size_t key_size,
                                     const void *value, size_t value_size)
 {
     assert(value_size <= SIZE_MAX - sizeof(struct store_entry) - key_size);
-    struct store_entry *entry = memory_resize(NULL, 1, sizeof *entry + key_size + value_size);
+    struct store_entry *entry = memory_resize(nullptr, 1, sizeof *entry + key_size + value_size);
     *entry = (struct store_entry){.table = table, .key_size = key_size, .value_size = value_size};
     memcpy(entry->bytes, key, key_size);
-    if (value_size > 0) // value may be NULL
+    if (value_size > 0) // value may be nullptr
         memcpy(entry->bytes + key_size, value, value_size);
     return entry;
 }
@@ -58,7 +58,7 @@ uint64_t store_remove(struct store *store, enum store_table table, const void *k
 {
     check_key(table, key, key_size);
     assert(!store_is_schema_record(table, key, key_size));
-    struct store_entry *entry = store_entry_new(table, key, key_size, NULL, 0);
+    struct store_entry *entry = store_entry_new(table, key, key_size, nullptr, 0);
     entry->is_removal = true;
     store->changes_count++;
     return store->kind->add(store, entry);
@@ -144,13 +144,13 @@ enum found store_each(struct store *store, const struct store_range *range)
 void store_end_start(struct store *store)
 {
     store->has_started = true;
-    if (store->kind->end_start != NULL)
+    if (store->kind->end_start != nullptr)
         store->kind->end_start(store);
 }
 
 enum store_reading store_reading(const struct store *store)
 {
-    return store->kind->reading == NULL ? STORE_IDLE : store->kind->reading(store);
+    return store->kind->reading == nullptr ? STORE_IDLE : store->kind->reading(store);
 }
 
 bool store_is_silent(const struct store *store)
@@ -160,7 +160,7 @@ bool store_is_silent(const struct store *store)
 
 uint64_t store_flush(struct store *store)
 {
-    return store->kind->flush == NULL ? 0 : store->kind->flush(store);
+    return store->kind->flush == nullptr ? 0 : store->kind->flush(store);
 }
 
 uint64_t store_durable(const struct store *store)
@@ -175,12 +175,12 @@ bool store_will_commit(const struct store *store, uint64_t sequence)
 
 enum store_health store_health(const struct store *store)
 {
-    return store->kind->health == NULL ? STORE_HEALTHY : store->kind->health(store);
+    return store->kind->health == nullptr ? STORE_HEALTHY : store->kind->health(store);
 }
 
 void store_health_text(const struct store *store, struct error *error)
 {
-    if (store->kind->describe_health != NULL)
+    if (store->kind->describe_health != nullptr)
         store->kind->describe_health(store, error);
     else
         error_clear(error);
@@ -188,32 +188,32 @@ void store_health_text(const struct store *store, struct error *error)
 
 uint64_t store_pending_bytes(const struct store *store)
 {
-    return store->kind->pending_bytes == NULL ? 0 : store->kind->pending_bytes(store);
+    return store->kind->pending_bytes == nullptr ? 0 : store->kind->pending_bytes(store);
 }
 
 bool store_is_nearly_full(const struct store *store)
 {
-    return store->kind->is_nearly_full != NULL && store->kind->is_nearly_full(store);
+    return store->kind->is_nearly_full != nullptr && store->kind->is_nearly_full(store);
 }
 
 bool store_next_commit(struct store *store, struct store_commit *commit)
 {
-    return store->kind->next_commit != NULL && store->kind->next_commit(store, commit);
+    return store->kind->next_commit != nullptr && store->kind->next_commit(store, commit);
 }
 
 bool store_has_damage(struct store *store)
 {
-    return store->kind->has_damage != NULL && store->kind->has_damage(store);
+    return store->kind->has_damage != nullptr && store->kind->has_damage(store);
 }
 
 bool store_next_notice(struct store *store, struct store_notice *notice)
 {
-    return store->kind->next_notice != NULL && store->kind->next_notice(store, notice);
+    return store->kind->next_notice != nullptr && store->kind->next_notice(store, notice);
 }
 
 bool store_settle(struct store *store, unsigned timeout_ms)
 {
-    return store->kind->settle == NULL || store->kind->settle(store, timeout_ms);
+    return store->kind->settle == nullptr || store->kind->settle(store, timeout_ms);
 }
 
 bool store_settle_unless_full(struct store *store, unsigned timeout_ms)
@@ -229,12 +229,12 @@ bool store_settle_unless_full(struct store *store, unsigned timeout_ms)
 bool store_hold(struct store *store, bool is_held)
 {
     store->is_held = is_held;
-    return store->kind->hold == NULL || store->kind->hold(store, is_held);
+    return store->kind->hold == nullptr || store->kind->hold(store, is_held);
 }
 
 bool store_reread(struct store *store)
 {
-    return store->kind->reread == NULL || store->kind->reread(store);
+    return store->kind->reread == nullptr || store->kind->reread(store);
 }
 
 bool store_close(struct store *store)
@@ -246,5 +246,5 @@ bool store_close(struct store *store)
 bool store_close_with_reason(struct store *store, struct error *error)
 {
     error_clear(error);
-    return store == NULL || store->kind->close(store, error);
+    return store == nullptr || store->kind->close(store, error);
 }

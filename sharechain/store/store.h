@@ -153,7 +153,7 @@ struct store_kind {
     enum found (*each)(struct store *store, const struct store_range *range);
     uint64_t (*durable)(const struct store *store);
     bool (*close)(struct store *store, struct error *error);
-    // A store without a disk leaves the remaining functions NULL.
+    // A store without a disk leaves the remaining functions nullptr.
     void (*end_start)(struct store *store);
     enum store_reading (*reading)(const struct store *store);
     enum store_health (*health)(const struct store *store);
@@ -277,7 +277,7 @@ bool store_settle_unless_full(struct store *store, unsigned timeout_ms);
 // with store_settle. Closing a held store discards these puts.
 bool store_hold(struct store *store, bool is_held);
 // Settles for up to 5 s and frees the store. Returns false if a put is not on disk. If the disk
-// does not respond, the threads and their memory stay until the process ends. Accepts NULL.
+// does not respond, the threads and their memory stay until the process ends. Accepts nullptr.
 bool store_close(struct store *store);
 // Like store_close, and sets *error to the final store_health_text.
 bool store_close_with_reason(struct store *store, struct error *error);
@@ -301,8 +301,8 @@ struct store_lmdb_options {
 // held, and its directory unchanged.
 #define STORE_READ_ONLY (-1)
 
-// Returns NULL with an error message if access is denied, another program uses the store, a newer
-// version created it, or its damage cannot be repaired.
+// Returns nullptr with an error message if access is denied, another program uses the store, a
+// newer version created it, or its damage cannot be repaired.
 struct store *store_lmdb_open(const struct store_lmdb_options *options, struct error *error);
 // The descriptor of the lock against other programs, to pass it to the process that continues.
 int store_lmdb_lock(const struct store *store);

@@ -30,7 +30,7 @@
 #define SURGE_SPEED 8
 
 struct charge {
-    struct link *branch; // the first link of the share's side branch; NULL: nothing is saved
+    struct link *branch; // the first link of the share's side branch; nullptr: nothing is saved
     double bytes;        // negative: the share earns more than it uses
 };
 
@@ -82,9 +82,9 @@ static double paying_part(const struct sharechain *chain, uint32_t bits)
 static struct link *branch_of(const struct sharechain *chain, struct link *anchor)
 {
     if (is_in_surge(chain))
-        return NULL;
+        return nullptr;
     const struct link *fork = link_common_ancestor(anchor, chain->best);
-    return fork == anchor ? NULL : link_ancestor(anchor, fork->height + 1);
+    return fork == anchor ? nullptr : link_ancestor(anchor, fork->height + 1);
 }
 
 static double budget_left(const struct sharechain *chain)
@@ -96,7 +96,7 @@ static double budget_left(const struct sharechain *chain)
 
 static bool can_pay(const struct sharechain *chain, const struct charge *charge)
 {
-    double saved = charge->branch != NULL ? charge->branch->spare_bytes : 0;
+    double saved = charge->branch != nullptr ? charge->branch->spare_bytes : 0;
     return charge->bytes <= saved + budget_left(chain);
 }
 
@@ -104,8 +104,9 @@ static bool can_pay(const struct sharechain *chain, const struct charge *charge)
 // emptied: the caller keeps the share in any case.
 static void pay(struct sharechain *chain, const struct charge *charge)
 {
-    double remainder = charge->bytes - (charge->branch != NULL ? charge->branch->spare_bytes : 0);
-    if (charge->branch != NULL)
+    double remainder =
+        charge->bytes - (charge->branch != nullptr ? charge->branch->spare_bytes : 0);
+    if (charge->branch != nullptr)
         charge->branch->spare_bytes = remainder < 0 ? (float)-remainder : 0;
     if (remainder <= 0)
         return;
@@ -136,7 +137,7 @@ bool candidate_would_be_best(const struct sharechain *chain, const struct candid
 static bool is_needed(const struct sharechain *chain, const struct hash256 *id)
 {
     const struct wait_list *list = map_find(chain->waits[WAIT_SHARE], id);
-    for (const struct wait *wait = list != NULL ? list->first : NULL; wait != NULL;
+    for (const struct wait *wait = list != nullptr ? list->first : nullptr; wait != nullptr;
          wait = wait->list_next) {
         if (candidate_would_be_best(chain, (const struct candidate *)(const void *)wait->waiter))
             return true;
@@ -229,7 +230,8 @@ enum share_outlook sharechain_share_outlook(struct sharechain *chain,
     struct link *anchor = find_link(chain, &arrival->share->info.anchor);
     const struct header_node *prev = header_chain_find(chain->headers, &header.prev);
     // With a false height, the anchor may be so old that the coinbase cannot be checked.
-    if (anchor == NULL || prev == NULL || arrival->share->info.link_height != anchor->height + 1)
+    if (anchor == nullptr || prev == nullptr ||
+        arrival->share->info.link_height != anchor->height + 1)
         return SHARE_DOUBTFUL;
     if (!is_eased(chain, anchor, prev) && is_paid(chain, &copy, anchor, anchor->child_bits))
         return SHARE_DECIDABLE;

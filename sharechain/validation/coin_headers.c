@@ -16,7 +16,7 @@ enum verdict sharechain_add_hashed_header(struct sharechain *chain,
 
 enum verdict sharechain_add_header(struct sharechain *chain, const uint8_t bytes[HEADER_SIZE])
 {
-    return sharechain_add_hashed_header(chain, bytes, NULL);
+    return sharechain_add_hashed_header(chain, bytes, nullptr);
 }
 
 static bool has_own_work(struct sharechain *chain, const uint8_t bytes[HEADER_SIZE])
@@ -40,7 +40,7 @@ enum verdict sharechain_add_daemon_headers(struct sharechain *chain, const uint8
     for (size_t i = 0; i < count && verdict != VERDICT_INVALID && verdict != VERDICT_LATER; i++) {
         const uint8_t *bytes = headers + i * HEADER_SIZE;
         verdict =
-            sharechain_add_hashed_header(chain, bytes, is_checked ? &header_pow_checked : NULL);
+            sharechain_add_hashed_header(chain, bytes, is_checked ? &header_pow_checked : nullptr);
         if (verdict == VERDICT_LATER) {
             buffer_reset(&chain->home->late_headers);
             write_bytes(&chain->home->late_headers, bytes, (count - i) * HEADER_SIZE);
@@ -55,9 +55,9 @@ static bool has_work_on(const struct sharechain *chain, const struct hash256 *he
     const struct wait_list *list = map_find(chain->waits[WAIT_HEADER], header);
     struct u256 link_target = link_target_of(chain->best->child_bits);
     struct u256 target;
-    if (list == NULL || !retarget_grain_target(chain->pool, &link_target, 0, &target))
+    if (list == nullptr || !retarget_grain_target(chain->pool, &link_target, 0, &target))
         return false;
-    for (const struct wait *wait = list->first; wait != NULL; wait = wait->list_next) {
+    for (const struct wait *wait = list->first; wait != nullptr; wait = wait->list_next) {
         const struct copy *copy = &((const struct waiting_copy *)(const void *)wait->waiter)->copy;
         struct u256 pow = target_of_hash(&copy->pow);
         pow = u256_shift_right(&pow, slack);
@@ -72,7 +72,7 @@ bool sharechain_has_work_on(const struct sharechain *chain, const struct hash256
 {
     const struct sharechain *other = chain->home->other;
     return has_work_on(chain, header, slack) ||
-           (other != NULL && has_work_on(other, header, slack));
+           (other != nullptr && has_work_on(other, header, slack));
 }
 
 size_t sharechain_header_locator(const struct sharechain *chain, struct hash256 *ids,

@@ -13,7 +13,7 @@ struct search {
     uint32_t *sources;
     size_t count;
     size_t limit; // of count, in this pass
-    // The copies that count as present while they wait. NULL: all that waited recently.
+    // The copies that count as present while they wait. nullptr: all that waited recently.
     struct map *present;
     bool takes_present; // this pass lists only the shares that count as present
 };
@@ -43,25 +43,25 @@ static void add_once(struct search *search, struct wait_list *list, const struct
 static bool is_share_listed(const struct search *search, const struct hash256 *id, bool is_needed)
 {
     const struct sharechain *chain = search->chain;
-    bool is_present = search->present != NULL ? map_find(search->present, id) != NULL
-                                              : hash_set_has(&chain->waiting_ids, id);
-    return is_present == search->takes_present && map_find(chain->entries, id) == NULL &&
-           (is_needed || search->present != NULL || !hash_set_has(&chain->cheap.dropped, id));
+    bool is_present = search->present != nullptr ? map_find(search->present, id) != nullptr
+                                                 : hash_set_has(&chain->waiting_ids, id);
+    return is_present == search->takes_present && map_find(chain->entries, id) == nullptr &&
+           (is_needed || search->present != nullptr || !hash_set_has(&chain->cheap.dropped, id));
 }
 
 // A candidate waits either for its body or for grains.
 static void search_candidate(struct search *search, const struct candidate *candidate,
                              uint32_t source)
 {
-    const struct wait *wait = candidate != NULL ? candidate->waiter.waits : NULL;
-    if (wait == NULL || is_full(search))
+    const struct wait *wait = candidate != nullptr ? candidate->waiter.waits : nullptr;
+    if (wait == nullptr || is_full(search))
         return;
     if (wait->list->kind == WAIT_BODY && search->kind == MISSING_BODY)
         add_once(search, wait->list, &candidate->entry->id, source);
     if (wait->list->kind != WAIT_SHARE || search->kind != MISSING_SHARE)
         return;
     bool is_needed = candidate_would_be_best(search->chain, candidate);
-    for (; wait != NULL && !is_full(search); wait = wait->waiter_next) {
+    for (; wait != nullptr && !is_full(search); wait = wait->waiter_next) {
         if (is_share_listed(search, &wait->list->key, is_needed))
             add_once(search, wait->list, &wait->list->key, source);
     }
@@ -72,7 +72,7 @@ static void search_copy(struct search *search, const struct waiting_copy *waitin
 {
     uint32_t source = waiting->copy.source;
     const struct wait *wait = waiting->waiter.waits;
-    for (; wait != NULL && !is_full(search); wait = wait->waiter_next) {
+    for (; wait != nullptr && !is_full(search); wait = wait->waiter_next) {
         struct wait_list *list = wait->list;
         if (list->kind == WAIT_HEADER && search->kind == MISSING_HEADER)
             add_once(search, list, &list->key, source);
@@ -87,7 +87,7 @@ static void search_copy(struct search *search, const struct waiting_copy *waitin
 
 static void search_source(struct search *search, const struct source *source)
 {
-    for (struct holding *at = source->oldest; at != NULL && !is_full(search); at = at->newer) {
+    for (struct holding *at = source->oldest; at != nullptr && !is_full(search); at = at->newer) {
         if (!at->is_body)
             search_copy(search, holding_copy(at));
     }
@@ -96,7 +96,7 @@ static void search_source(struct search *search, const struct source *source)
 // Each source that is not proven adds at most `quota` ids.
 static void search_sources(struct search *search, size_t quota, size_t count_max)
 {
-    for (const struct source *source = search->chain->sources; source != NULL;
+    for (const struct source *source = search->chain->sources; source != nullptr;
          source = source->next) {
         search->limit = search->count + quota < count_max ? search->count + quota : count_max;
         if (!source->is_proven)
@@ -116,7 +116,7 @@ static void search_young(struct search *search, bool wants_best, size_t limit)
     for (size_t age = 0; age < count && age < YOUNG_LISTED && !is_full(search); age++) {
         size_t index = ring_from_newest(&chain->young_ring, age, YOUNG_CANDIDATES_MAX);
         const struct candidate *candidate = map_find(chain->candidates, &chain->young[index]);
-        if (candidate != NULL &&
+        if (candidate != nullptr &&
             (uint64_t)candidate->entry->anchor->height + depth_max >= chain->best->height &&
             (!wants_best || candidate_would_be_best(chain, candidate)))
             search_candidate(search, candidate, candidate->source);
@@ -131,7 +131,7 @@ size_t sharechain_lacking(struct sharechain *chain, enum missing_kind kind, stru
     chain->searches_count++;
     if (kind == MISSING_HEADER && count_max > 0 && header_chain_lost(chain->headers, &ids[0]))
         sources[search.count++] = SHARECHAIN_OWN;
-    for (const struct source *source = chain->sources; source != NULL; source = source->next)
+    for (const struct source *source = chain->sources; source != nullptr; source = source->next)
         sources_count++;
     search_young(&search, true, (count_max + 1) / 2);
     size_t quota = (count_max - search.count) / sources_count;
@@ -151,9 +151,9 @@ size_t sharechain_lacking(struct sharechain *chain, enum missing_kind kind, stru
 static struct map *proven_copies(const struct sharechain *chain)
 {
     struct map *copies = map_new(chain->env);
-    for (const struct source *source = chain->sources; source != NULL; source = source->next) {
-        struct holding *at = source->is_proven ? source->oldest : NULL;
-        for (; at != NULL; at = at->newer) {
+    for (const struct source *source = chain->sources; source != nullptr; source = source->next) {
+        struct holding *at = source->is_proven ? source->oldest : nullptr;
+        for (; at != nullptr; at = at->newer) {
             if (!at->is_body)
                 map_set(copies, &holding_copy(at)->copy.id, at);
         }
@@ -176,7 +176,7 @@ size_t sharechain_link_lacking(struct sharechain *chain, const struct link_lack 
         is_share_listed(&search, &wanted->link, true))
         add(&search, &wanted->link, wanted->source);
     search_candidate(&search, map_find(chain->candidates, &wanted->link), wanted->source);
-    for (const struct source *source = chain->sources; source != NULL; source = source->next) {
+    for (const struct source *source = chain->sources; source != nullptr; source = source->next) {
         if (source->is_proven)
             search_source(&search, source);
     }

@@ -13,7 +13,7 @@
 static bool entry_is_credited(const struct entry *entry, struct link *link)
 {
     const struct inclusion *at = entry->inclusions;
-    for (; at != NULL && at->link->height <= link->height; at = at->next) {
+    for (; at != nullptr && at->link->height <= link->height; at = at->next) {
         if (link_is_ancestor(at->link, link))
             return true;
     }
@@ -24,7 +24,7 @@ static bool entry_is_credited(const struct entry *entry, struct link *link)
 static bool entry_is_settled(const struct entry *entry, struct link *link)
 {
     return entry_is_credited(entry, link) ||
-           (entry->link != NULL && link_is_ancestor(entry->link, link));
+           (entry->link != nullptr && link_is_ancestor(entry->link, link));
 }
 
 // Section 7, rules 1, 2, 3 and 5, for a grain included by a link with this anchor.
@@ -112,7 +112,7 @@ struct u256 inclusion_fee(const struct pool *pool, const struct u256 *weight)
 {
     // Valid shares weigh less than 2^240: more work than there is, so the product does not
     // overflow.
-    struct u256 fee = u256_multiply_u64(weight, pool->inclusion_fee_bp, NULL);
+    struct u256 fee = u256_multiply_u64(weight, pool->inclusion_fee_bp, nullptr);
     return u256_divide_u64(&fee, 10000);
 }
 
@@ -142,7 +142,7 @@ static void credits_make(const struct sharechain *chain, const struct entry *ent
 {
     const struct header_node *tip = link_tip(entry->anchor, entry->prev);
     list->count = 0;
-    list->credits = memory_resize(NULL, 4 * body->count + 2, sizeof(*list->credits));
+    list->credits = memory_resize(nullptr, 4 * body->count + 2, sizeof(*list->credits));
     struct u256 weight = entry_weight(chain, entry);
     if (!entry->is_detached)
         credit_add(list, entry->script, &weight);
@@ -182,7 +182,7 @@ static void link_sum_up(const struct sharechain *chain, struct link *link,
 
 void inclusions_forget_dead(struct inclusion **inclusions)
 {
-    while (*inclusions != NULL) {
+    while (*inclusions != nullptr) {
         struct inclusion *inclusion = *inclusions;
         if (inclusion->link->is_dead)
             *inclusions = inclusion->next;
@@ -197,13 +197,14 @@ static void inclusion_add(struct sharechain *chain, const struct hash256 *id,
                           struct inclusion *inclusion)
 {
     struct entry *grain = map_find(chain->entries, id);
-    struct inclusion *first = grain != NULL ? grain->inclusions : map_find(chain->trust.early, id);
+    struct inclusion *first =
+        grain != nullptr ? grain->inclusions : map_find(chain->trust.early, id);
     struct inclusion **place = &first;
-    while (*place != NULL && (*place)->link->height < inclusion->link->height)
+    while (*place != nullptr && (*place)->link->height < inclusion->link->height)
         place = &(*place)->next;
     inclusion->next = *place;
     *place = inclusion;
-    if (grain == NULL) {
+    if (grain == nullptr) {
         map_set(chain->trust.early, id, first);
         return;
     }
@@ -314,13 +315,13 @@ static void candidate_keep_young(struct sharechain *chain, struct candidate *can
         return;
     bool is_full = chain->young_ring.count == YOUNG_CANDIDATES_MAX;
     struct hash256 *id = &chain->young[ring_push(&chain->young_ring, YOUNG_CANDIDATES_MAX)];
-    struct candidate *old = is_full ? map_find(chain->candidates, id) : NULL;
-    if (old != NULL) {
+    struct candidate *old = is_full ? map_find(chain->candidates, id) : nullptr;
+    if (old != nullptr) {
         old->is_young = false;
         free(old->share);
-        old->share = NULL;
+        old->share = nullptr;
     }
-    if (old != NULL && old != candidate && !chain->is_loading && !old->waiter.is_queued) {
+    if (old != nullptr && old != candidate && !chain->is_loading && !old->waiter.is_queued) {
         waiting_cancel(chain, &old->waiter);
         waiting_add(chain, &old->waiter, WAIT_BODY, &old->body_root);
     }
@@ -337,17 +338,17 @@ void candidate_check(struct sharechain *chain, struct candidate *candidate)
     }
     struct body_entry *bytes = map_find(chain->bodies, &candidate->body_root);
     struct body body;
-    enum verdict verdict = bytes == NULL ? VERDICT_UNKNOWN : VERDICT_INVALID;
-    if (bytes != NULL &&
+    enum verdict verdict = bytes == nullptr ? VERDICT_UNKNOWN : VERDICT_INVALID;
+    if (bytes != nullptr &&
         body_decode(bytes->bytes, bytes->size, chain->pool->body_grains_max, &body))
         verdict = body_check(chain, candidate, &body);
     if (verdict == VERDICT_VALID && cheap_admit_link(chain, candidate, bytes->size)) {
         link_is_valid(chain, candidate, bytes, &body);
         return;
     }
-    if (bytes == NULL || verdict == VERDICT_VALID)
+    if (bytes == nullptr || verdict == VERDICT_VALID)
         waiting_add(chain, &candidate->waiter, WAIT_BODY, &candidate->body_root);
-    announce_candidate(chain, candidate, NULL);
+    announce_candidate(chain, candidate, nullptr);
     if (verdict != VERDICT_INVALID) {
         candidate_keep_young(chain, candidate);
         return;
@@ -417,9 +418,9 @@ static bool is_credited_above(const struct entry *entry, uint32_t height)
         entry->anchor->height + entry->credited_within <= height)
         return false;
     const struct inclusion *at = entry->inclusions;
-    while (at != NULL && at->link->height <= height)
+    while (at != nullptr && at->link->height <= height)
         at = at->next;
-    return at != NULL;
+    return at != nullptr;
 }
 
 struct link_stack {
@@ -436,7 +437,7 @@ static void stack_push(struct link_stack *stack, struct link *link)
 void loose_restore(struct sharechain *chain, struct link *former)
 {
     struct link *best = chain->best;
-    uint32_t fork_height = former == NULL ? 0 : link_common_ancestor(former, best)->height;
+    uint32_t fork_height = former == nullptr ? 0 : link_common_ancestor(former, best)->height;
     int64_t lowest = best->height - branch_reach(chain->pool);
     struct link_stack stack = {};
     stack_push(&stack,
@@ -445,9 +446,10 @@ void loose_restore(struct sharechain *chain, struct link *former)
         struct link *anchor = stack.links[--stack.count];
         if (anchor->height > best->height && is_expired_on(chain, anchor, best))
             continue;
-        bool was_expired = former == NULL || is_expired_on(chain, anchor, former);
-        for (struct entry *entry = anchor->anchored; entry != NULL; entry = entry->anchored_next) {
-            if (entry->link != NULL)
+        bool was_expired = former == nullptr || is_expired_on(chain, anchor, former);
+        for (struct entry *entry = anchor->anchored; entry != nullptr;
+             entry = entry->anchored_next) {
+            if (entry->link != nullptr)
                 stack_push(&stack, entry->link);
             if (was_expired || is_credited_above(entry, fork_height))
                 loose_add(chain, entry);
@@ -500,7 +502,7 @@ static bool is_chosen(const struct grain_choice *choices, size_t count, struct g
 {
     const struct grain_choice *found =
         bsearch(&key, choices, count, sizeof(*choices), compare_choices);
-    return found != NULL && found->is_chosen;
+    return found != nullptr && found->is_chosen;
 }
 
 // Chooses in id order, so that no size of miner is disadvantaged; but grains on cheap anchors come
@@ -549,7 +551,7 @@ static void consider_all(const struct sharechain *chain, struct link *anchor,
         const struct link *link = chain->links[i];
         if (link->height > anchor->height || link->height + chain->pool->horizon < anchor->height)
             continue;
-        for (struct entry *entry = link->anchored; entry != NULL; entry = entry->anchored_next)
+        for (struct entry *entry = link->anchored; entry != nullptr; entry = entry->anchored_next)
             consider(chain, entry, anchor, list);
     }
 }
@@ -559,7 +561,7 @@ struct hash256 *loose_choose(struct sharechain *chain, struct link *anchor, bool
 {
     *count = 0;
     struct choice_list list = {.capacity = chain->loose_count};
-    list.choices = memory_resize(NULL, list.capacity, sizeof(*list.choices));
+    list.choices = memory_resize(nullptr, list.capacity, sizeof(*list.choices));
     if (is_side)
         consider_all(chain, anchor, &list);
     for (size_t i = 0; !is_side && i < chain->loose_count; i++)
@@ -568,7 +570,7 @@ struct hash256 *loose_choose(struct sharechain *chain, struct link *anchor, bool
     size_t candidates = list.count;
     qsort(choices, candidates, sizeof(*choices), compare_choices);
     size_t chosen = choose(choices, candidates, anchor, chain->pool->body_grains_max);
-    struct hash256 *ids = memory_resize(NULL, chosen, sizeof(*ids));
+    struct hash256 *ids = memory_resize(nullptr, chosen, sizeof(*ids));
     for (size_t i = 0; i < candidates; i++) {
         if (choices[i].is_chosen)
             ids[(*count)++] = choices[i].entry->id;

@@ -12,19 +12,19 @@
 struct link *find_entry_link(const struct sharechain *chain, const struct hash256 *id)
 {
     const struct entry *entry = map_find(chain->entries, id);
-    return entry == NULL ? NULL : entry->link;
+    return entry == nullptr ? nullptr : entry->link;
 }
 
 struct link *find_link(struct sharechain *chain, const struct hash256 *id)
 {
     if (hash_equal(id, &chain->pool->id))
-        return chain->root == chain->genesis ? chain->genesis : NULL;
+        return chain->root == chain->genesis ? chain->genesis : nullptr;
     return find_entry_link(chain, id);
 }
 
 enum verdict share_id_verdict(const struct sharechain *chain, const struct hash256 *id)
 {
-    if (map_find(chain->entries, id) != NULL)
+    if (map_find(chain->entries, id) != nullptr)
         return VERDICT_VALID;
     return hash_set_has(&chain->bad_ids, id) ? VERDICT_INVALID : VERDICT_UNKNOWN;
 }
@@ -34,9 +34,9 @@ enum verdict link_verdict(const struct sharechain *chain, const struct hash256 *
     if (hash_equal(id, &chain->pool->id))
         return chain->root == chain->genesis ? VERDICT_VALID : VERDICT_UNKNOWN;
     const struct entry *entry = map_find(chain->entries, id);
-    if (entry == NULL)
+    if (entry == nullptr)
         return hash_set_has(&chain->bad_ids, id) ? VERDICT_INVALID : VERDICT_UNKNOWN;
-    if (entry->link != NULL)
+    if (entry->link != nullptr)
         return VERDICT_VALID;
     return entry->misses_link || entry->is_invalid_link ? VERDICT_INVALID : VERDICT_UNKNOWN;
 }
@@ -44,9 +44,9 @@ enum verdict link_verdict(const struct sharechain *chain, const struct hash256 *
 struct u256 entry_weight(const struct sharechain *chain, const struct entry *entry)
 {
     // The root is a link without its anchor.
-    struct u256 link_target =
-        link_target_of(entry->link != NULL ? entry->link->bits
-                                           : link_required_bits(chain, entry->anchor, entry->prev));
+    struct u256 link_target = link_target_of(
+        entry->link != nullptr ? entry->link->bits
+                               : link_required_bits(chain, entry->anchor, entry->prev));
     struct u256 target;
     bool is_good = retarget_grain_target(chain->pool, &link_target, entry->grain_shift, &target);
     assert(is_good); // the share is valid
@@ -68,7 +68,7 @@ bool is_detached(const struct link *anchor, const struct header_node *prev)
 struct coinbase_context {
     struct link *epoch;
     const struct header_node *prev;
-    const struct plan_slot *plans; // NULL if detached: its own scripts receive everything
+    const struct plan_slot *plans; // nullptr if detached: its own scripts receive everything
     bool is_solo;         // its own script receives everything: detached, or an empty window
     bool is_aux_solo;     // like is_solo, for the auxiliary chain
     bool is_out_of_reach; // the window is incomplete here, so the payout list cannot be checked
@@ -78,7 +78,7 @@ struct coinbase_context {
 // when a link is freed.
 static const struct link *epoch_name(const struct coinbase_context *context)
 {
-    return context->plans == NULL ? NULL : context->epoch;
+    return context->plans == nullptr ? nullptr : context->epoch;
 }
 
 // True if the share's prefix is that of the slot.
@@ -106,24 +106,24 @@ static bool slot_fits(const struct prefix_slot *slot, const struct share *share,
 static size_t list_outputs(struct sharechain *chain, const struct share *share,
                            const struct coinbase_context *context)
 {
-    return payout_plan_outputs(context->plans == NULL ? NULL : context->plans->plan,
+    return payout_plan_outputs(context->plans == nullptr ? nullptr : context->plans->plan,
                                share->coinbase_value, &share->info.payout_script, chain->outputs);
 }
 
 static size_t list_aux_outputs(struct sharechain *chain, const struct share *share,
                                const struct coinbase_context *context)
 {
-    return payout_aux_outputs(context->plans == NULL ? NULL : context->plans->aux_plan,
+    return payout_aux_outputs(context->plans == nullptr ? nullptr : context->plans->aux_plan,
                               share->aux_work.value, &share->info.aux_script, chain->outputs);
 }
 
-// The commitment in the scriptSig; NULL if there is none.
+// The commitment in the scriptSig; nullptr if there is none.
 static const uint8_t *aux_of(struct sharechain *chain, const struct share *share,
                              const struct coinbase_context *context,
                              uint8_t commitment[COINBASE_AUX_SIZE])
 {
     if (!share->has_aux_work)
-        return share->info.has_aux ? share->info.aux : NULL;
+        return share->info.has_aux ? share->info.aux : nullptr;
     uint8_t header[HEADER_SIZE];
     buffer_reset(&chain->scratch);
     size_t count = list_aux_outputs(chain, share, context);
@@ -140,7 +140,7 @@ static void write_prefix(struct sharechain *chain, const struct share *share,
     struct coinbase_spec spec = {
         .height = context->prev->height + 1,
         .aux = aux_of(chain, share, context, commitment),
-        .witness_commitment = share->has_witness ? &share->witness_commitment : NULL,
+        .witness_commitment = share->has_witness ? &share->witness_commitment : nullptr,
         .is_final = pace_is_fast(context->prev->pace, context->prev->height + 1),
     };
     spec.outputs = chain->outputs;
@@ -152,7 +152,7 @@ static void write_prefix(struct sharechain *chain, const struct share *share,
 static void slot_clear(struct prefix_slot *slot)
 {
     buffer_clear(&slot->bytes);
-    *slot = (struct prefix_slot){.epoch = NULL};
+    *slot = (struct prefix_slot){.epoch = nullptr};
 }
 
 // The coinbase prefix that all shares of a template have in common.
@@ -190,7 +190,7 @@ static struct coinbase_context context_of(struct sharechain *chain, struct link 
     if (is_detached(anchor, prev))
         return context;
     context.plans = window_plans(chain, context.epoch, prev);
-    context.is_out_of_reach = context.plans == NULL;
+    context.is_out_of_reach = context.plans == nullptr;
     if (context.is_out_of_reach)
         return context;
     context.is_solo = context.plans->is_solo;
@@ -280,7 +280,7 @@ static bool is_coinbase_known(const struct sharechain *chain, const struct copy 
                               const struct link *anchor, const struct header_node *prev)
 {
     const struct mint *mint = copy->mint;
-    return mint != NULL && mint->is_proven && !mint_is_own(mint) &&
+    return mint != nullptr && mint->is_proven && !mint_is_own(mint) &&
            has_prefix_of(copy->share, prev, mint) && !has_link_work(chain, copy, anchor, prev);
 }
 
@@ -314,7 +314,7 @@ static enum verdict check_coinbase(struct sharechain *chain, const struct copy *
         return VERDICT_UNKNOWN;
     if (!coinbase_matches(chain, copy->share, &context))
         return VERDICT_INVALID; // the copy may be altered, so the id is not marked invalid
-    if (copy->mint != NULL && has_prefix_of(copy->share, prev, copy->mint))
+    if (copy->mint != nullptr && has_prefix_of(copy->share, prev, copy->mint))
         copy->mint->is_proven = true;
     return VERDICT_VALID;
 }
@@ -350,9 +350,9 @@ static struct entry *entry_new(struct sharechain *chain, const struct copy *copy
         chain->first_header = prev->height;
     if (prev->height < anchor->tip->height && prev->height < chain->fallen_header)
         chain->fallen_header = prev->height;
-    if (chain->trust.early != NULL)
+    if (chain->trust.early != nullptr)
         entry->inclusions = map_remove(chain->trust.early, &entry->id);
-    entry->credited_within = entry->inclusions != NULL ? UINT8_MAX : 0;
+    entry->credited_within = entry->inclusions != nullptr ? UINT8_MAX : 0;
     map_set(chain->entries, &entry->id, entry);
     block_shares_add(chain, copy);
     return entry;
@@ -372,7 +372,7 @@ static enum verdict check_in_context(struct sharechain *chain, const struct copy
             hash_set_add(&chain->bad_ids, &copy->id);
         return VERDICT_INVALID;
     }
-    if (map_find(chain->entries, &copy->id) != NULL)
+    if (map_find(chain->entries, &copy->id) != nullptr)
         return VERDICT_VALID;
     if (!cheap_admit_share(chain, copy, anchor, prev))
         return VERDICT_IGNORED;
@@ -388,14 +388,14 @@ enum verdict share_check(struct sharechain *chain, const struct copy *copy, stru
     const struct hash256 *anchor_id = &copy->share->info.anchor;
     struct link *anchor = find_link(chain, anchor_id);
     const struct header_node *prev;
-    *made = NULL;
+    *made = nullptr;
     // A grain on link 0 can build on an older header than any link does, which memory may lack.
-    enum found found = anchor != NULL && copy->is_proven
+    enum found found = anchor != nullptr && copy->is_proven
                            ? header_chain_recall(chain->headers, &header.prev, &prev)
                            : header_chain_read(chain->headers, &header.prev, &prev);
     if (found == FOUND_LATER)
         return VERDICT_LATER;
-    if (anchor != NULL && found == FOUND_YES)
+    if (anchor != nullptr && found == FOUND_YES)
         return check_in_context(chain, copy, anchor, prev, made);
     bool is_bad = link_verdict(chain, anchor_id) == VERDICT_INVALID ||
                   header_chain_verdict(chain->headers, &header.prev) == VERDICT_INVALID;
@@ -411,9 +411,9 @@ void share_wait(struct sharechain *chain, struct waiting_copy *waiting, enum ver
         waiting_add_disk(chain, &waiting->waiter);
         return;
     }
-    if (find_link(chain, &share->info.anchor) == NULL)
+    if (find_link(chain, &share->info.anchor) == nullptr)
         waiting_add(chain, &waiting->waiter, WAIT_LINK, &share->info.anchor);
-    if (header_chain_find(chain->headers, &header.prev) == NULL)
+    if (header_chain_find(chain->headers, &header.prev) == nullptr)
         waiting_add(chain, &waiting->waiter, WAIT_HEADER, &header.prev);
 }
 
@@ -423,7 +423,7 @@ static enum found find_share(struct sharechain *chain, const struct hash256 *id,
 {
     struct entry *entry = map_find(chain->entries, id);
     struct hash256 pow;
-    enum found found = entry == NULL ? FOUND_NO : sharechain_block_share(chain, id, share, &pow);
+    enum found found = entry == nullptr ? FOUND_NO : sharechain_block_share(chain, id, share, &pow);
     if (found != FOUND_YES)
         return found;
     *context = context_of(chain, entry->anchor, entry->prev);

@@ -21,7 +21,7 @@ static struct wait_list *wait_list_get(struct sharechain *chain, enum wait_kind 
                                        const struct hash256 *key)
 {
     struct wait_list *list = map_find(chain->waits[kind], key);
-    if (list != NULL)
+    if (list != nullptr)
         return list;
     list = memory_new(1, sizeof(*list));
     list->key = *key;
@@ -39,12 +39,12 @@ void waiting_add(struct sharechain *chain, struct waiter *waiter, enum wait_kind
     wait->waiter = waiter;
     wait->list_next = list->first;
     wait->list_back = &list->first;
-    if (list->first != NULL)
+    if (list->first != nullptr)
         list->first->list_back = &wait->list_next;
     list->first = wait;
     wait->waiter_next = waiter->waits;
     wait->waiter_back = &waiter->waits;
-    if (waiter->waits != NULL)
+    if (waiter->waits != nullptr)
         waiter->waits->waiter_back = &wait->waiter_next;
     waiter->waits = wait;
 }
@@ -61,7 +61,7 @@ bool sharechain_awaits_disk(const struct sharechain *chain)
 {
     const struct chain_home *home = chain->home;
     return home->late_headers.size > 0 || map_count(home->own->waits[WAIT_DISK]) > 0 ||
-           (home->other != NULL && map_count(home->other->waits[WAIT_DISK]) > 0);
+           (home->other != nullptr && map_count(home->other->waits[WAIT_DISK]) > 0);
 }
 
 void sharechain_retry(struct sharechain *chain)
@@ -72,7 +72,7 @@ void sharechain_retry(struct sharechain *chain)
     sharechain_add_daemon_headers(home->own, headers.data, headers.size / HEADER_SIZE);
     buffer_clear(&headers);
     waiting_wake(home->own, WAIT_DISK, &disk_key, false);
-    if (home->other != NULL)
+    if (home->other != nullptr)
         waiting_wake(home->other, WAIT_DISK, &disk_key, false);
     sharechain_settle(home->own);
 }
@@ -80,17 +80,17 @@ void sharechain_retry(struct sharechain *chain)
 static void wait_unlink(struct wait *wait)
 {
     *wait->list_back = wait->list_next;
-    if (wait->list_next != NULL)
+    if (wait->list_next != nullptr)
         wait->list_next->list_back = wait->list_back;
     *wait->waiter_back = wait->waiter_next;
-    if (wait->waiter_next != NULL)
+    if (wait->waiter_next != nullptr)
         wait->waiter_next->waiter_back = wait->waiter_back;
     free(wait);
 }
 
 static void wait_list_free_if_empty(struct sharechain *chain, struct wait_list *list)
 {
-    if (list->first != NULL)
+    if (list->first != nullptr)
         return;
     map_remove(chain->waits[list->kind], &list->key);
     free(list);
@@ -98,7 +98,7 @@ static void wait_list_free_if_empty(struct sharechain *chain, struct wait_list *
 
 void waiting_cancel(struct sharechain *chain, struct waiter *waiter)
 {
-    while (waiter->waits != NULL) {
+    while (waiter->waits != nullptr) {
         struct wait_list *list = waiter->waits->list;
         wait_unlink(waiter->waits);
         wait_list_free_if_empty(chain, list);
@@ -110,7 +110,7 @@ void waiting_queue(struct sharechain *chain, struct waiter *waiter)
     if (waiter->is_queued)
         return;
     waiter->is_queued = true;
-    waiter->queue_next = NULL;
+    waiter->queue_next = nullptr;
     *chain->queue_last = waiter;
     chain->queue_last = &waiter->queue_next;
 }
@@ -118,10 +118,10 @@ void waiting_queue(struct sharechain *chain, struct waiter *waiter)
 struct waiter *waiting_next(struct sharechain *chain)
 {
     struct waiter *waiter = chain->queue_first;
-    if (waiter == NULL)
-        return NULL;
+    if (waiter == nullptr)
+        return nullptr;
     chain->queue_first = waiter->queue_next;
-    if (chain->queue_first == NULL)
+    if (chain->queue_first == nullptr)
         chain->queue_last = &chain->queue_first;
     waiter->is_queued = false;
     return waiter;
@@ -131,12 +131,12 @@ void waiting_wake(struct sharechain *chain, enum wait_kind kind, const struct ha
                   bool is_bad)
 {
     struct wait_list *list = map_find(chain->waits[kind], key);
-    if (list == NULL)
+    if (list == nullptr)
         return;
-    while (list->first != NULL) {
+    while (list->first != nullptr) {
         struct waiter *waiter = list->first->waiter;
         wait_unlink(list->first);
-        if (is_bad || waiter->waits == NULL)
+        if (is_bad || waiter->waits == nullptr)
             waiting_queue(chain, waiter);
     }
     wait_list_free_if_empty(chain, list);
@@ -144,7 +144,7 @@ void waiting_wake(struct sharechain *chain, enum wait_kind kind, const struct ha
 
 static struct source *source_get(struct sharechain *chain, struct payer payer)
 {
-    for (struct source *source = chain->sources; source != NULL; source = source->next) {
+    for (struct source *source = chain->sources; source != nullptr; source = source->next) {
         if (source->number == payer.source && source->is_proven == payer.is_proven)
             return source;
     }
@@ -158,9 +158,9 @@ static struct source *source_get(struct sharechain *chain, struct payer payer)
 
 static void source_free_if_empty(struct sharechain *chain, struct source *source)
 {
-    if (source->oldest != NULL)
+    if (source->oldest != nullptr)
         return;
-    for (struct source **at = &chain->sources; *at != NULL; at = &(*at)->next) {
+    for (struct source **at = &chain->sources; *at != nullptr; at = &(*at)->next) {
         if (*at != source)
             continue;
         *at = source->next;
@@ -176,8 +176,8 @@ static void holding_add(struct sharechain *chain, struct holding *holding, struc
     holding->bytes = bytes;
     holding->source = source;
     holding->older = source->newest;
-    holding->newer = NULL;
-    if (source->newest != NULL)
+    holding->newer = nullptr;
+    if (source->newest != nullptr)
         source->newest->newer = holding;
     else
         source->oldest = holding;
@@ -189,17 +189,17 @@ static void holding_add(struct sharechain *chain, struct holding *holding, struc
 static void holding_remove(struct sharechain *chain, struct holding *holding)
 {
     struct source *source = holding->source;
-    if (holding->older != NULL)
+    if (holding->older != nullptr)
         holding->older->newer = holding->newer;
     else
         source->oldest = holding->newer;
-    if (holding->newer != NULL)
+    if (holding->newer != nullptr)
         holding->newer->older = holding->older;
     else
         source->newest = holding->older;
     source->bytes -= holding->bytes;
     chain->held_bytes -= holding->bytes;
-    holding->source = NULL;
+    holding->source = nullptr;
     source_free_if_empty(chain, source);
 }
 
@@ -214,11 +214,11 @@ static void holding_drop(struct sharechain *chain, struct holding *holding)
 // Own objects are limited by the node's own work. Only those of peers are dropped.
 static struct source *most_expensive_source(struct sharechain *chain)
 {
-    struct source *worst = NULL;
-    for (struct source *source = chain->sources; source != NULL; source = source->next) {
+    struct source *worst = nullptr;
+    for (struct source *source = chain->sources; source != nullptr; source = source->next) {
         if (source->number == SHARECHAIN_OWN)
             continue;
-        if (worst == NULL || source->bytes > worst->bytes)
+        if (worst == nullptr || source->bytes > worst->bytes)
             worst = source;
     }
     return worst;
@@ -226,7 +226,7 @@ static struct source *most_expensive_source(struct sharechain *chain)
 
 void holding_enforce(struct sharechain *chain)
 {
-    for (const struct source *source = chain->sources; source != NULL; source = source->next) {
+    for (const struct source *source = chain->sources; source != nullptr; source = source->next) {
         size_t most = source->is_proven ? LIMIT_PROVEN_SOURCE_BYTES : LIMIT_PENDING_SOURCE_BYTES;
         // Keep the newest object, so that a body larger than the whole limit can still complete
         // its link.
@@ -236,7 +236,7 @@ void holding_enforce(struct sharechain *chain)
     }
     while (chain->held_bytes > LIMIT_PENDING_BYTES) {
         struct source *worst = most_expensive_source(chain);
-        if (worst == NULL)
+        if (worst == nullptr)
             return;
         holding_drop(chain, worst->oldest);
     }
@@ -244,7 +244,7 @@ void holding_enforce(struct sharechain *chain)
 
 static void source_drop(struct sharechain *chain, const struct source *source)
 {
-    while (source->oldest->newer != NULL)
+    while (source->oldest->newer != nullptr)
         holding_drop(chain, source->oldest);
     holding_drop(chain, source->oldest); // the last one frees the source
 }
@@ -252,7 +252,7 @@ static void source_drop(struct sharechain *chain, const struct source *source)
 void sharechain_forget_source(struct sharechain *chain, uint32_t number)
 {
     struct source *next;
-    for (struct source *source = chain->sources; source != NULL; source = next) {
+    for (struct source *source = chain->sources; source != nullptr; source = next) {
         next = source->next;
         if (source->number == number)
             source_drop(chain, source);
@@ -262,7 +262,7 @@ void sharechain_forget_source(struct sharechain *chain, uint32_t number)
 void sharechain_forget_proven(struct sharechain *chain)
 {
     struct source *next;
-    for (struct source *source = chain->sources; source != NULL; source = next) {
+    for (struct source *source = chain->sources; source != nullptr; source = next) {
         next = source->next;
         if (source->is_proven)
             source_drop(chain, source);
@@ -271,7 +271,7 @@ void sharechain_forget_proven(struct sharechain *chain)
 
 struct waiting_copy *waiting_copy_new(struct sharechain *chain, const struct copy *copy)
 {
-    assert(copy->mint == NULL && copy->has_object);
+    assert(copy->mint == nullptr && copy->has_object);
     struct waiting_copy *waiting = memory_new(1, sizeof(*waiting) + copy->size);
     waiting->waiter.kind = WAITER_COPY;
     waiting->share = *copy->share;
@@ -296,11 +296,11 @@ void waiting_copy_free(struct sharechain *chain, struct waiting_copy *waiting)
 
 static void recent_remove(struct sharechain *chain, struct body_entry *body)
 {
-    if (body->recent_next != NULL)
+    if (body->recent_next != nullptr)
         body->recent_next->recent_previous = body->recent_previous;
     else
         chain->recent_newest = body->recent_previous;
-    if (body->recent_previous != NULL)
+    if (body->recent_previous != nullptr)
         body->recent_previous->recent_next = body->recent_next;
     else
         chain->recent_oldest = body->recent_next;
@@ -312,7 +312,7 @@ struct body_entry *body_entry_add(struct sharechain *chain, const uint8_t *bytes
 {
     struct hash256 root = body_root(bytes, size);
     struct body_entry *body = map_find(chain->bodies, &root);
-    if (body != NULL)
+    if (body != nullptr)
         return body;
     struct body decoded;
     bool is_bad = !body_decode(bytes, size, chain->pool->body_grains_max, &decoded);
@@ -331,7 +331,7 @@ struct body_entry *body_entry_add(struct sharechain *chain, const uint8_t *bytes
 void recent_bodies_enforce(struct sharechain *chain)
 {
     while (chain->recent_count > RECENT_BODIES_MAX) {
-        assert(chain->recent_oldest != NULL);
+        assert(chain->recent_oldest != nullptr);
         body_entry_free(chain, chain->recent_oldest);
     }
 }
@@ -345,8 +345,8 @@ void body_entry_mark_used(struct sharechain *chain, struct body_entry *body)
     body->is_used = true;
     holding_remove(chain, &body->holding);
     body->recent_previous = chain->recent_newest;
-    body->recent_next = NULL;
-    if (chain->recent_newest != NULL)
+    body->recent_next = nullptr;
+    if (chain->recent_newest != nullptr)
         chain->recent_newest->recent_next = body;
     else
         chain->recent_oldest = body;

@@ -30,6 +30,6 @@ void failover_release(struct session *session);
 // Returns true if a miner that has not logged in yet may get no job at its login.
 bool failover_is_likely(const struct session *session);
 void failover_note_close(const struct session *session);
-void withheld_free(struct withheld *withheld); // Accepts NULL.
+void withheld_free(struct withheld *withheld); // Accepts nullptr.
 
 #endif

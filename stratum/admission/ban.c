@@ -55,7 +55,7 @@ struct ban_table *ban_table_new(const struct env *env, const struct stratum_conf
 
 void ban_table_free(struct ban_table *table)
 {
-    if (table == NULL)
+    if (table == nullptr)
         return;
     map_free_with_values(table->entries);
     free(table->listed);
@@ -158,7 +158,7 @@ static void make_room(struct ban_table *table, struct mono_time now)
 static struct ban_entry *entry_get(struct ban_table *table, const struct hash256 *key)
 {
     struct ban_entry *entry = map_find(table->entries, key);
-    if (entry == NULL) {
+    if (entry == nullptr) {
         entry = memory_new(1, sizeof(*entry));
         entry->key = *key;
         map_set(table->entries, key, entry);
@@ -167,17 +167,17 @@ static struct ban_entry *entry_get(struct ban_table *table, const struct hash256
     return entry;
 }
 
-// Returns NULL if the table is full of bans and sessions.
+// Returns nullptr if the table is full of bans and sessions.
 static struct ban_entry *entry_for_score(struct ban_table *table, const struct hash256 *key,
                                          struct mono_time now)
 {
     struct ban_entry *entry = map_find(table->entries, key);
-    if (entry != NULL)
+    if (entry != nullptr)
         return entry;
     if (count_limited(table) >= ENTRIES_MAX) {
         make_room(table, now);
         if (count_limited(table) >= ENTRIES_MAX)
-            return NULL;
+            return nullptr;
     }
     return entry_get(table, key);
 }
@@ -186,7 +186,7 @@ bool ban_is_banned(const struct ban_table *table, const struct ip *address, stru
 {
     struct hash256 key = address_key(address);
     const struct ban_entry *entry = map_find(table->entries, &key);
-    return entry != NULL && entry->banned_until.ms > now.ms;
+    return entry != nullptr && entry->banned_until.ms > now.ms;
 }
 
 bool ban_next(const struct ban_table *table, size_t *cursor, struct mono_time now,
@@ -233,7 +233,7 @@ bool ban_lift(struct ban_table *table, const struct ip *address, struct mono_tim
 {
     struct hash256 key = address_key(address);
     struct ban_entry *entry = map_find(table->entries, &key);
-    if (entry == NULL || entry->banned_until.ms <= now.ms)
+    if (entry == nullptr || entry->banned_until.ms <= now.ms)
         return false;
     entry->banned_until = now;
     entry->score = 0;
@@ -260,10 +260,10 @@ bool ban_add_offence(struct ban_table *table, const struct ip *address, enum ban
 {
     struct hash256 key = address_key(address);
     double points = points_of(offence);
-    struct ban_entry *entry = points < 0 ? map_find(table->entries, &key) : NULL;
+    struct ban_entry *entry = points < 0 ? map_find(table->entries, &key) : nullptr;
     if (points > 0 && !ban_is_trusted(table, address))
         entry = entry_for_score(table, &key, now);
-    if (entry == NULL)
+    if (entry == nullptr)
         return false;
     double score = score_at(entry, now) + points;
     entry->score = score > 0 ? score : 0;
@@ -284,7 +284,7 @@ bool ban_take_connection(struct ban_table *table, const struct ip *address, stru
         return true;
     struct ban_entry *entry = entry_for_score(table, &key, now);
     struct token_limit limit = connection_limit(table);
-    return entry == NULL || token_bucket_take(&entry->connections, &limit, 1, now);
+    return entry == nullptr || token_bucket_take(&entry->connections, &limit, 1, now);
 }
 
 void ban_session_joined(struct ban_table *table, const struct ip *address)
@@ -298,7 +298,7 @@ void ban_session_left(struct ban_table *table, const struct ip *address)
 {
     struct hash256 key = address_key(address);
     struct ban_entry *entry = map_find(table->entries, &key);
-    if (entry == NULL || entry->sessions == 0 || --entry->sessions > 0)
+    if (entry == nullptr || entry->sessions == 0 || --entry->sessions > 0)
         return;
     table->connected_count--;
     list_entry(table, entry);
@@ -318,7 +318,7 @@ uint32_t ban_expel(struct ban_table *table, const struct ip *address, uint64_t i
 {
     struct hash256 key = address_key(address);
     struct ban_entry *entry = map_find(table->entries, &key);
-    if (entry == NULL)
+    if (entry == nullptr)
         return 0;
     entry->expelled_end = id_end;
     return entry->sessions;
@@ -328,21 +328,21 @@ bool ban_is_expelled(const struct ban_table *table, const struct ip *address, ui
 {
     struct hash256 key = address_key(address);
     const struct ban_entry *entry = map_find(table->entries, &key);
-    return entry != NULL && id < entry->expelled_end;
+    return entry != nullptr && id < entry->expelled_end;
 }
 
 uint32_t ban_sessions(const struct ban_table *table, const struct ip *address)
 {
     struct hash256 key = address_key(address);
     const struct ban_entry *entry = map_find(table->entries, &key);
-    return entry != NULL ? entry->sessions + (uint32_t)entry->further : 0;
+    return entry != nullptr ? entry->sessions + (uint32_t)entry->further : 0;
 }
 
 int64_t ban_user_backoff_ms(struct ban_table *table, const char *user, struct mono_time now)
 {
     struct hash256 key = sha256_tagged("shoal/refused-user", user, strlen(user));
     struct ban_entry *entry = entry_for_score(table, &key, now);
-    if (entry == NULL)
+    if (entry == nullptr)
         return BACKOFF_MAX_MS;
     bool is_forgotten = now.ms - entry->scored_at.ms > USER_FORGET_MS;
     entry->is_user = true;

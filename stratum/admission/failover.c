@@ -15,7 +15,7 @@ void failover_begin(struct session *session, const char *user)
 {
     struct stratum *stratum = session->engine;
     session->is_failing_over = session->kind->failover != MINER_FAILS_ON_ERROR;
-    if (session->withheld != NULL)
+    if (session->withheld != nullptr)
         buffer_reset(&session->withheld->answers);
     // For firmware that fails over on an error, the wait doubles with each refusal, so that the
     // miner shows the message and does not reconnect at once.
@@ -33,7 +33,7 @@ void failover_begin(struct session *session, const char *user)
 
 static void withhold(struct session *session, struct mono_time until)
 {
-    if (session->withheld == NULL) {
+    if (session->withheld == nullptr) {
         session->withheld = memory_new(1, sizeof(*session->withheld));
         session->withheld->answers = buffer_init(session->engine->send_max);
     }
@@ -64,7 +64,7 @@ bool failover_is_likely(const struct session *session)
 void failover_note_close(const struct session *session)
 {
     if (session->kind->failover != MINER_FAILS_ON_ERROR &&
-        (session->is_failing_over || session->withheld != NULL))
+        (session->is_failing_over || session->withheld != nullptr))
         session_entrance(session)->unserved_until =
             mono_after(session->engine->now.mono, STRATUM_UNSERVED_MS);
 }
@@ -72,9 +72,9 @@ void failover_note_close(const struct session *session)
 void failover_release(struct session *session)
 {
     struct withheld *withheld = session->withheld;
-    if (withheld == NULL)
+    if (withheld == nullptr)
         return;
-    session->withheld = NULL;
+    session->withheld = nullptr;
     if (withheld->answers.failed)
         session_close(session, STRATUM_CLOSE_MEMORY);
     else
@@ -84,7 +84,7 @@ void failover_release(struct session *session)
 
 void withheld_free(struct withheld *withheld)
 {
-    if (withheld != NULL)
+    if (withheld != nullptr)
         buffer_clear(&withheld->answers);
     free(withheld);
 }

@@ -61,20 +61,20 @@ static bool has_place(const struct stratum *stratum, const struct stratum_peer *
     return engine_miners(stratum) < most && stratum->guests.count < guests_part(peer, most);
 }
 
-// The guest that gives way to this miner; NULL if none does.
+// The guest that gives way to this miner; nullptr if none does.
 static struct session *find_leaver(const struct stratum *stratum, const struct stratum_peer *peer)
 {
     struct session *idle = TAILQ_FIRST(&stratum->guests.idle);
     if (!peer->is_guest)
-        return idle != NULL ? idle : TAILQ_FIRST(&stratum->guests.working);
-    bool is_overdue =
-        idle != NULL && mono_is_due(mono_after(idle->channel.opened, FIRST_SHARE_MS), stratum->now);
-    return is_overdue ? idle : NULL;
+        return idle != nullptr ? idle : TAILQ_FIRST(&stratum->guests.working);
+    bool is_overdue = idle != nullptr &&
+                      mono_is_due(mono_after(idle->channel.opened, FIRST_SHARE_MS), stratum->now);
+    return is_overdue ? idle : nullptr;
 }
 
 bool guests_leave_room(const struct stratum *stratum, const struct stratum_peer *peer)
 {
-    return has_place(stratum, peer) || find_leaver(stratum, peer) != NULL;
+    return has_place(stratum, peer) || find_leaver(stratum, peer) != nullptr;
 }
 
 // More than one guest leaves only after the limit was lowered.
@@ -82,7 +82,7 @@ bool guests_give_way(struct stratum *stratum, const struct stratum_peer *peer)
 {
     while (!has_place(stratum, peer)) {
         struct session *leaver = find_leaver(stratum, peer);
-        if (leaver == NULL)
+        if (leaver == nullptr)
             return false;
         session_close(leaver, STRATUM_CLOSE_GAVE_WAY);
     }

@@ -57,12 +57,12 @@ static bool has_room_for_login(const struct session *session)
     return count < REMOTE_LOGINS_PER_HOST || turned_away_is_nearby(&session->peer);
 }
 
-// Returns the miner's entry; NULL if it gets none.
+// Returns the miner's entry; nullptr if it gets none.
 static struct rebuffed *note(const struct channel *channel, enum rebuff rebuff, int64_t lasts_ms)
 {
     const struct session *session = channel->session;
     const struct stratum *stratum = session->engine;
-    struct rebuffed *list = list_of(session, rebuff), *unused = NULL;
+    struct rebuffed *list = list_of(session, rebuff), *unused = nullptr;
     struct mono_time until = mono_after(stratum->now.mono, lasts_ms);
     for (struct rebuffed *entry = list; entry < list + TURNED_AWAY_MAX; entry++) {
         if (is_entry_of(entry, channel, rebuff)) {
@@ -70,12 +70,12 @@ static struct rebuffed *note(const struct channel *channel, enum rebuff rebuff, 
             entry->count++;
             return entry;
         }
-        if (unused == NULL && mono_is_due(entry->until, stratum->now))
+        if (unused == nullptr && mono_is_due(entry->until, stratum->now))
             unused = entry;
     }
-    if (unused == NULL || session->peer.is_guest ||
+    if (unused == nullptr || session->peer.is_guest ||
         (rebuff == REBUFF_LOGIN ? !has_room_for_login(session) : channel->user.size == 0))
-        return NULL;
+        return nullptr;
     *unused = (struct rebuffed){.until = until,
                                 .since = stratum->now.mono,
                                 .count = 1,
@@ -96,7 +96,7 @@ void turned_away_add(const struct channel *channel, enum rebuff rebuff)
 void turned_away_note_ban(const struct channel *channel, enum stratum_close reason)
 {
     struct rebuffed *entry = note(channel, REBUFF_BAN, STRATUM_BANNED_MS);
-    if (entry == NULL)
+    if (entry == nullptr)
         return;
     entry->ban_reason = reason;
     entry->banned_at = channel->session->engine->now.wall;
@@ -135,7 +135,7 @@ void stratum_turn_away(struct stratum *stratum, struct channel_id id, struct now
 {
     engine_enter(stratum, now);
     const struct channel *channel = engine_channel(stratum, id);
-    if (channel != NULL)
+    if (channel != nullptr)
         turned_away_add(channel, REBUFF_NO_WORK);
     stratum_disconnect(stratum, id, now);
     engine_leave(stratum);
@@ -185,20 +185,20 @@ static const char *ban_text(const struct rebuffed *entry)
 static void add_bans(struct stratum_rebuffs *counts, const struct stratum *stratum,
                      const struct rebuffed *list, struct now now)
 {
-    const struct rebuffed *standing = NULL, *ended = NULL;
+    const struct rebuffed *standing = nullptr, *ended = nullptr;
     for (const struct rebuffed *entry = list; entry < list + TURNED_AWAY_MAX; entry++) {
         if (mono_is_due(entry->until, now))
             continue;
         bool stands = ban_is_banned(stratum->entrance.bans, &entry->ip, now.mono);
         counts->recent_bans++;
         counts->banned += stands;
-        if (stands && (standing == NULL || entry->until.ms > standing->until.ms))
+        if (stands && (standing == nullptr || entry->until.ms > standing->until.ms))
             standing = entry;
         if (!stands && !entry->has_mined)
             ended = entry;
     }
-    const struct rebuffed *named = standing != NULL ? standing : ended;
-    if (named != NULL) {
+    const struct rebuffed *named = standing != nullptr ? standing : ended;
+    if (named != nullptr) {
         counts->banned_worker = named->user.text + named->user.worker_at;
         counts->ban_text = ban_text(named);
         counts->banned_lacks_rolling =
@@ -248,5 +248,5 @@ const char *stratum_find_ban(const struct stratum *stratum, const struct script 
             strcmp(entry->user.text + entry->user.worker_at, worker) == 0)
             return ban_text(entry);
     }
-    return NULL;
+    return nullptr;
 }

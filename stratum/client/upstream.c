@@ -196,7 +196,7 @@ static void send_suggestion(struct upstream *upstream, double difficulty)
 {
     struct json_writer json =
         begin_request(upstream, UPSTREAM_SUGGEST, "mining.suggest_difficulty");
-    json_write_double(&json, NULL, as_sent(difficulty));
+    json_write_double(&json, nullptr, as_sent(difficulty));
     end_request(upstream, &json);
 }
 
@@ -205,12 +205,12 @@ static void send_suggestion(struct upstream *upstream, double difficulty)
 static void send_configure(struct upstream *upstream)
 {
     struct json_writer json = begin_request(upstream, UPSTREAM_CONFIGURE, "mining.configure");
-    json_begin_array(&json, NULL);
-    json_write_text(&json, NULL, "version-rolling");
+    json_begin_array(&json, nullptr);
+    json_write_text(&json, nullptr, "version-rolling");
     if (upstream->options.difficulty_min > 0)
-        json_write_text(&json, NULL, "minimum-difficulty");
+        json_write_text(&json, nullptr, "minimum-difficulty");
     json_end_array(&json);
-    json_begin_object(&json, NULL);
+    json_begin_object(&json, nullptr);
     write_hex32(&json, "version-rolling.mask", upstream->options.version_mask);
     json_write_u64(&json, "version-rolling.min-bit-count", 2);
     if (upstream->options.difficulty_min > 0)
@@ -223,8 +223,8 @@ static void send_configure(struct upstream *upstream)
 static void send_authorize(struct upstream *upstream)
 {
     struct json_writer json = begin_request(upstream, UPSTREAM_AUTHORIZE, "mining.authorize");
-    json_write_text(&json, NULL, upstream->user);
-    json_write_text(&json, NULL, upstream->password);
+    json_write_text(&json, nullptr, upstream->user);
+    json_write_text(&json, nullptr, upstream->password);
     end_request(upstream, &json);
     expect_answer(upstream);
 }
@@ -317,17 +317,17 @@ static void write_submit(struct upstream *upstream, const struct upstream_old_jo
 {
     struct json_writer json =
         begin_request(upstream, UPSTREAM_SUBMIT + upstream->submits_count, "mining.submit");
-    json_write_text(&json, NULL, upstream->user);
-    json_write_text(&json, NULL, job->name);
-    json_write_hex(&json, NULL, share->extranonce2, job->extranonce2_size);
-    write_hex32(&json, NULL, share->time);
-    write_hex32(&json, NULL, share->nonce);
+    json_write_text(&json, nullptr, upstream->user);
+    json_write_text(&json, nullptr, job->name);
+    json_write_hex(&json, nullptr, share->extranonce2, job->extranonce2_size);
+    write_hex32(&json, nullptr, share->time);
+    write_hex32(&json, nullptr, share->nonce);
     // BIP 310 allows this parameter only if the pool has granted version rolling. It has all bits
     // of the pool's mask, also those that the job sets, because the pool may replace them. Other
     // bits of a share are passed on, for the pool to judge.
     uint32_t rolled = job->version_mask | (share->version ^ job->version);
     if (rolled != 0)
-        write_hex32(&json, NULL, share->version & rolled);
+        write_hex32(&json, nullptr, share->version & rolled);
     end_request(upstream, &json);
 }
 
@@ -457,7 +457,7 @@ static bool read_mask(const struct upstream *upstream, struct json_value value, 
     if (!json_to_text(value, text, sizeof(text)) || text[0] == '\0' ||
         text[strspn(text, "0123456789abcdefABCDEF")] != '\0')
         return false;
-    *mask = (uint32_t)strtoul(text, NULL, 16) & upstream->options.version_mask;
+    *mask = (uint32_t)strtoul(text, nullptr, 16) & upstream->options.version_mask;
     return true;
 }
 
@@ -543,7 +543,7 @@ static void on_authorized(struct upstream *upstream, struct json_value message)
 static void on_share_answered(struct upstream *upstream, uint64_t number, struct json_value message)
 {
     struct pool_words reason = read_error(message);
-    report_answer(upstream, number, is_refused(message) ? reason.text : NULL);
+    report_answer(upstream, number, is_refused(message) ? reason.text : nullptr);
 }
 
 static void read_answer(struct upstream *upstream, struct json_value message)
@@ -595,7 +595,7 @@ static bool read_coinbase(struct upstream *upstream, struct json_value first,
     if (before.size % 2 != 0 || before.size / 2 > UPSTREAM_COINBASE_MAX || after.size % 2 != 0 ||
         after.size / 2 > UPSTREAM_COINBASE_MAX)
         return false;
-    uint8_t *bytes = memory_resize(NULL, before.size / 2 + after.size / 2 + 1, 1);
+    uint8_t *bytes = memory_resize(nullptr, before.size / 2 + after.size / 2 + 1, 1);
     job->before = bytes;
     job->before_size = before.size / 2;
     job->after = bytes + job->before_size;
@@ -610,7 +610,7 @@ static bool read_coinbase(struct upstream *upstream, struct json_value first,
     return true;
 }
 
-// Returns the name of the first invalid parameter; NULL if all are valid.
+// Returns the name of the first invalid parameter; nullptr if all are valid.
 static const char *read_job(struct upstream *upstream, const struct json_value *params,
                             struct upstream_job *job, char name[UPSTREAM_JOB_ID_MAX + 1])
 {
@@ -628,7 +628,7 @@ static const char *read_job(struct upstream *upstream, const struct json_value *
         return "time";
     if (!json_to_bool(params[8], &job->is_clean))
         return "flag for new blocks";
-    return read_coinbase(upstream, params[2], params[3], job) ? NULL : "coinbase";
+    return read_coinbase(upstream, params[2], params[3], job) ? nullptr : "coinbase";
 }
 
 // Returns a hash by which a repeated job is recognised. It covers the parameters of mining.notify
@@ -653,13 +653,13 @@ static void on_notify(struct upstream *upstream, struct json_value params)
 {
     char name[UPSTREAM_JOB_ID_MAX + 1];
     struct upstream_job job = {.id = 0};
-    struct json_value values[NOTIFY_PARAMS] = {{NULL, 0}};
+    struct json_value values[NOTIFY_PARAMS] = {{nullptr, 0}};
     size_t count = 0;
     for (struct json_value each = json_first(params); json_exists(each) && count < NOTIFY_PARAMS;
          each = json_next(each))
         values[count++] = each;
     const char *wrong = read_job(upstream, values, &job, name);
-    if (wrong != NULL) {
+    if (wrong != nullptr) {
         fail(upstream, UPSTREAM_INVALID, "pool sent a job with an invalid %s", wrong);
         return;
     }
@@ -776,11 +776,11 @@ static void answer_request(struct upstream *upstream, const char *method, struct
     write_format(&upstream->out, "%s,\"result\":", quote);
     struct json_writer json = json_writer_init(&upstream->out);
     if (strcmp(method, "mining.ping") == 0)
-        json_write_text(&json, NULL, "pong");
+        json_write_text(&json, nullptr, "pong");
     else if (strcmp(method, "client.get_version") == 0)
-        json_write_text(&json, NULL, upstream->agent);
+        json_write_text(&json, nullptr, upstream->agent);
     else
-        json_write_null(&json, NULL);
+        json_write_null(&json, nullptr);
     write_text(&upstream->out, ",\"error\":null}\n");
 }
 
@@ -812,7 +812,7 @@ static void read_line(struct upstream *upstream, const char *line, size_t size)
     if (size == 0 || (size == 1 && line[0] == '\r'))
         return;
     struct json *json = json_parse(line, size, TOKENS_MAX);
-    if (json == NULL || !json_is_object(json_root(json))) {
+    if (json == nullptr || !json_is_object(json_root(json))) {
         fail(upstream, UPSTREAM_INVALID, "server does not use Stratum");
         json_free(json);
         return;
@@ -835,7 +835,7 @@ void upstream_receive(struct upstream *upstream, const void *bytes, size_t size,
     while (upstream->step != STEP_ENDED) {
         const char *line = (const char *)upstream->in.data + done;
         const char *end = memchr(line, '\n', upstream->in.size - done);
-        if (end == NULL)
+        if (end == nullptr)
             break;
         read_line(upstream, line, (size_t)(end - line));
         done += (size_t)(end - line) + 1;
@@ -849,9 +849,9 @@ void upstream_receive(struct upstream *upstream, const void *bytes, size_t size,
 static double read_fixed(const char *password)
 {
     const char *at = strstr(password, "d=");
-    while (at != NULL && at != password && isalnum((unsigned char)at[-1]))
+    while (at != nullptr && at != password && isalnum((unsigned char)at[-1]))
         at = strstr(at + 1, "d=");
-    double fixed = at != NULL ? strtod(at + strlen("d="), NULL) : 0;
+    double fixed = at != nullptr ? strtod(at + strlen("d="), nullptr) : 0;
     return fixed > 0 && fixed <= DIFFICULTY_MAX ? fixed : 0;
 }
 
@@ -872,7 +872,7 @@ struct upstream *upstream_new(const struct upstream_events *events,
     upstream->out = buffer_init(OUTPUT_SIZE_MAX);
     send_configure(upstream);
     struct json_writer json = begin_request(upstream, UPSTREAM_SUBSCRIBE, "mining.subscribe");
-    json_write_text(&json, NULL, upstream->agent);
+    json_write_text(&json, nullptr, upstream->agent);
     end_request(upstream, &json);
     expect_answer(upstream);
     flush(upstream);
@@ -881,7 +881,7 @@ struct upstream *upstream_new(const struct upstream_events *events,
 
 void upstream_free(struct upstream *upstream)
 {
-    if (upstream == NULL)
+    if (upstream == nullptr)
         return;
     buffer_clear(&upstream->in);
     buffer_clear(&upstream->out);

@@ -53,7 +53,7 @@ struct upstream_share {
 // The pool's answer to a share.
 struct upstream_answer {
     bool was_stale;        // the pool had replaced the share's job before the share was sent
-    const char *rejection; // the pool's reason, in printable ASCII; NULL: accepted
+    const char *rejection; // the pool's reason, in printable ASCII; nullptr: accepted
 };
 
 enum upstream_end {
@@ -112,7 +112,7 @@ struct upstream;
 // The connection is established: sends the first requests. Copies events and options.
 struct upstream *upstream_new(const struct upstream_events *events,
                               const struct upstream_options *options, struct now now);
-void upstream_free(struct upstream *upstream); // sends nothing; accepts NULL
+void upstream_free(struct upstream *upstream); // sends nothing; accepts nullptr
 void upstream_receive(struct upstream *upstream, const void *bytes, size_t size, struct now now);
 void upstream_tick(struct upstream *upstream, struct now now);
 struct mono_time upstream_next_deadline(const struct upstream *upstream);

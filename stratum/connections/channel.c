@@ -65,7 +65,7 @@ void channel_end(struct channel *channel, enum stratum_close reason)
 {
     if (channel->is_closed)
         return;
-    if (channel->v2 != NULL && channel->session->channels_count > 1)
+    if (channel->v2 != nullptr && channel->session->channels_count > 1)
         v2_channel_end(channel, reason);
     else
         session_close(channel->session, reason);
@@ -79,7 +79,7 @@ void channel_clear(struct channel *channel)
     feed_release(channel->assigned);
     names_clear(&channel->users);
     free(channel->ignored_options);
-    channel->ignored_options = NULL;
+    channel->ignored_options = nullptr;
 }
 
 void channel_count(const struct channel *channel, int step)

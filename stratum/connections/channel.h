@@ -25,7 +25,7 @@ struct difficulty_wishes {
 struct v2_channel {
     uint32_t number;        // Messages identify the channel by this number.
     uint32_t group_id;      // It is 0 while the channel is opening.
-    struct v2_group *group; // It is NULL for an opening or standard channel.
+    struct v2_group *group; // It is nullptr for an opening or standard channel.
     uint32_t member_index;  // This is the channel's place in `group`.
     uint32_t request;       // This is the id of the request that opens the channel.
     bool is_opening;        // That request is answered with the first job.
@@ -65,7 +65,7 @@ struct channel {
     struct stratum_feed *assigned; // The node chose this feed. The channel holds a reference.
     // Jobs come from this feed: the assigned one or, during a split, the node's own.
     struct stratum_feed *feed;
-    struct feed_miners *list; // The channel is in this list; it is NULL on the own feed.
+    struct feed_miners *list; // The channel is in this list; it is nullptr on the own feed.
     uint64_t offer;           // is_offered and is_job_clean reflect the works up to this number.
 
     bool is_closed;
@@ -100,7 +100,7 @@ struct channel {
     uint8_t split_percent; // Its assigned feed gets this part of the time; 0 means no split.
     enum aux_wish aux_wish;
     struct names users;    // These are all its authorized user names.
-    char *ignored_options; // These login options had no effect. It may be NULL.
+    char *ignored_options; // These login options had no effect. It may be nullptr.
 
     struct sent_jobs jobs;
     struct difficulty_wishes wishes;
@@ -121,7 +121,7 @@ struct channel {
     uint64_t grains;
     uint64_t blocks, aux_blocks;
     double work_accepted;
-    struct v2_channel *v2; // It is NULL for Stratum V1.
+    struct v2_channel *v2; // It is nullptr for Stratum V1.
 };
 
 void channel_open(struct channel *channel, struct session *session, struct channel_id id);

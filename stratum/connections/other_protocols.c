@@ -81,8 +81,8 @@ bool protocol_refuse_line(struct session *session, const char *text, size_t size
                                "This is a Stratum port for mining devices, not a web page\n";
     const struct protocol *protocol = is_http(text, size)                    ? &http
                                       : begins_with(text, size, "PROXY ", 6) ? &proxy
-                                                                             : NULL;
-    if (protocol == NULL)
+                                                                             : nullptr;
+    if (protocol == nullptr)
         return false;
     report(session, protocol);
     if (protocol == &http)
@@ -99,13 +99,13 @@ static const char *find_unusable_proxy(const struct line_value *method)
         return "btcagent is not supported: connect the devices directly";
     if (line_text_is(method, "mining.passthrough") || line_text_is(method, "mining.node"))
         return "ckpool as a passthrough or node is not supported: connect the devices directly";
-    return NULL;
+    return nullptr;
 }
 
 void protocol_report_method(struct session *session, const struct line_value *method)
 {
     const char *reason = find_unusable_proxy(method);
-    if (reason != NULL) {
+    if (reason != nullptr) {
         device_report(&session->channel, reason);
         turned_away_add(&session->channel, REBUFF_LOGIN);
         session->dialect->message(session, reason);

@@ -43,7 +43,7 @@ static void receive_line(struct session *session, const char *text, size_t size)
     struct line line;
     if (is_blank(text, size))
         return;
-    if (session->engine->recording != NULL)
+    if (session->engine->recording != nullptr)
         recording_note_line(session, text, size);
     if (!session_take_token(session))
         return;
@@ -60,7 +60,7 @@ static void receive_line(struct session *session, const char *text, size_t size)
 static void drop_partial(struct session *session)
 {
     free(session->partial);
-    session->partial = NULL;
+    session->partial = nullptr;
     session->partial_size = 0;
     session->partial_since = MONO_NEVER;
 }
@@ -91,7 +91,7 @@ static void finish_partial(struct session *session, const char *bytes, size_t si
     }
     char *line = session->partial;
     size_t line_size = session->partial_size;
-    session->partial = NULL;
+    session->partial = nullptr;
     drop_partial(session);
     receive_line(session, line, line_size);
     free(line);
@@ -103,7 +103,7 @@ static size_t read_lines(struct session *session, const char *bytes, size_t size
     size_t at = 0;
     while (at < size && session->state != SESSION_CLOSED && hashing_has_room(session)) {
         const char *newline = memchr(bytes + at, '\n', size - at);
-        if (newline == NULL) {
+        if (newline == nullptr) {
             keep_partial(session, bytes + at, size - at);
             return size;
         }
@@ -121,15 +121,15 @@ static size_t read_lines(struct session *session, const char *bytes, size_t size
 
 static size_t read_some(struct session *session, const char *bytes, size_t size)
 {
-    return session->v2 != NULL ? v2_session_receive(session, (const uint8_t *)bytes, size)
-                               : read_lines(session, bytes, size);
+    return session->v2 != nullptr ? v2_session_receive(session, (const uint8_t *)bytes, size)
+                                  : read_lines(session, bytes, size);
 }
 
 // Stores the bytes that are already here. Later ones wait in the network.
 static void pause_reading(struct session *session, const char *bytes, size_t size)
 {
     struct stratum *stratum = session->engine;
-    assert(session->unread == NULL);
+    assert(session->unread == nullptr);
     session->unread = memory_new(1, sizeof(*session->unread) + size);
     session->unread->session = session;
     session->unread->size = size;
@@ -148,7 +148,7 @@ void receive_unread(struct session *session)
     if (session->state == SESSION_CLOSED || unread->at < unread->size)
         return;
     free(unread);
-    session->unread = NULL;
+    session->unread = nullptr;
     if (session->state == SESSION_ENDING)
         session_close(session, session->close_reason);
     else

@@ -37,7 +37,7 @@ static void clear(struct transcript *list)
 
 static bool is_running(const struct stratum *stratum)
 {
-    return stratum->recording != NULL && stratum->now.mono.ms < stratum->recording->until.ms;
+    return stratum->recording != nullptr && stratum->now.mono.ms < stratum->recording->until.ms;
 }
 
 // The first entry starts the time limit, and one that does not fit ends the recording.
@@ -56,7 +56,7 @@ static void keep(struct stratum *stratum, struct transcript_entry entry, struct 
 static void add(struct session *session, struct transcript_entry entry, struct text_span text)
 {
     struct recorded_session *own = session->recorded;
-    if (own == NULL || !is_running(session->engine))
+    if (own == nullptr || !is_running(session->engine))
         return;
     entry.at = session->engine->now.mono;
     entry.connection = own->connection;
@@ -80,18 +80,18 @@ static void add_message(struct session *session, enum recorded kind, bool is_sha
 
 static void release(struct session *session)
 {
-    if (session->recorded != NULL)
+    if (session->recorded != nullptr)
         clear(&session->recorded->early);
     free(session->recorded);
-    session->recorded = NULL;
+    session->recorded = nullptr;
 }
 
 void recording_free(struct stratum *stratum)
 {
-    if (stratum->recording == NULL)
+    if (stratum->recording == nullptr)
         return;
     for (size_t i = 0; i < stratum->slots_count; i++) {
-        if (stratum->slots[i] != NULL)
+        if (stratum->slots[i] != nullptr)
             release(stratum->slots[i]);
     }
     clear(&stratum->recording->transcript);
@@ -125,9 +125,9 @@ void recording_note_connection(struct stratum *stratum, const struct stratum_pee
     if (!is_running(stratum))
         return;
     bool is_wanted = peer->ip.family != IP_NONE && ip_equal(&peer->ip, &stratum->recording->ip);
-    snprintf(text, sizeof(text), "%s %s%s", peer->text, session == NULL ? "refused: " : "",
+    snprintf(text, sizeof(text), "%s %s%s", peer->text, session == nullptr ? "refused: " : "",
              stratum_refusal_text(refusal));
-    if (session != NULL) {
+    if (session != nullptr) {
         session->recorded = memory_new(1, sizeof(*session->recorded));
         session->recorded->connection = is_wanted ? ++stratum->recording->connections : 0;
         add(session, (struct transcript_entry){.kind = RECORDED_EVENT}, text_span_of(text));
@@ -153,9 +153,9 @@ static struct text_span note_login(struct session *session, const struct line_va
     struct stratum *stratum = session->engine;
     struct login_fields fields;
     login_fields_parse_name(user, stratum->config.aux_chain, &fields);
-    bool is_undecided = session->recorded == NULL || session->recorded->connection == 0;
+    bool is_undecided = session->recorded == nullptr || session->recorded->connection == 0;
     if (is_undecided && is_named(&fields.name, stratum->recording->device)) {
-        if (session->recorded == NULL) // a further worker of a proxy
+        if (session->recorded == nullptr) // a further worker of a proxy
             session->recorded = memory_new(1, sizeof(*session->recorded));
         const struct transcript *early = &session->recorded->early;
         session->recorded->connection = ++stratum->recording->connections;
@@ -168,7 +168,7 @@ static struct text_span note_login(struct session *session, const struct line_va
     }
     bool is_key = address_typed_is_secret(fields.name.text, fields.name.address_size) ||
                   address_typed_is_secret(fields.aux, strlen(fields.aux));
-    if (is_key && session->recorded != NULL)
+    if (is_key && session->recorded != nullptr)
         session->recorded->has_key = true;
     return is_key ? text_span_of("(a private key)") : (struct text_span){user->text, user->size};
 }
@@ -180,12 +180,12 @@ static void write_options(const struct stratum_config *config, const struct line
     struct login_fields fields;
     login_fields_parse(&(struct line_value){.kind = LINE_ABSENT}, password,
                        (struct login_chains){config->chain, aux}, (struct login_cuts){}, &fields);
-    bool has_aux = aux != NULL && (strcasecmp(fields.aux, "none") == 0 ||
-                                   address_decode(&aux->params, fields.aux, strlen(fields.aux),
-                                                  &fields.options.aux) == ADDRESS_OK);
+    bool has_aux = aux != nullptr && (strcasecmp(fields.aux, "none") == 0 ||
+                                      address_decode(&aux->params, fields.aux, strlen(fields.aux),
+                                                     &fields.options.aux) == ADDRESS_OK);
     size_t begin = out->size;
     write_u8(out, ',');
-    miner_options_write(&fields.options, has_aux ? aux : NULL, out);
+    miner_options_write(&fields.options, has_aux ? aux : nullptr, out);
     if (fields.fault != LOGIN_FIELDS_OK || out->size == begin + strlen(",x"))
         out->size = begin;
 }
@@ -198,10 +198,10 @@ static void write_shape(const char *text, size_t size, struct buffer *out)
                                 "mining.subscribe mining.authorize mining.submit ";
     for (size_t begin = 0, end = 0; begin < size; begin = ++end) {
         char word[32];
-        while (end < size && (text[end] == '\0' || strchr("{}[]:,\"' ", text[end]) == NULL))
+        while (end < size && (text[end] == '\0' || strchr("{}[]:,\"' ", text[end]) == nullptr))
             end++;
         int length = snprintf(word, sizeof(word), " %.*s ", (int)(end - begin), text + begin);
-        bool is_kept = end == begin || (length < 20 && strstr(words, word) != NULL);
+        bool is_kept = end == begin || (length < 20 && strstr(words, word) != nullptr);
         write_bytes(out, is_kept ? word + 1 : "***", is_kept ? (size_t)length - 2 : 3);
         write_bytes(out, text + end, end < size ? 1 : 0);
     }
@@ -212,7 +212,7 @@ void recording_note_line(struct session *session, const char *text, size_t size)
     static const char login[] = "mining.authorize";
     struct line line;
     if (!is_running(session->engine) ||
-        (session->recorded == NULL && memmem(text, size, login, strlen(login)) == NULL))
+        (session->recorded == nullptr && memmem(text, size, login, strlen(login)) == nullptr))
         return;
     struct buffer out = buffer_init(RECORDING_SIZE_MAX);
     bool is_request = line_parse(text, size, &line) && line.method.kind == LINE_TEXT;
@@ -220,7 +220,7 @@ void recording_note_line(struct session *session, const char *text, size_t size)
     int id_size = id == line.id.text ? line.id.size : 4;
     if (!is_request) {
         write_shape(text, size, &out);
-    } else if (!v1_may_have_password(&line.method) && session->recorded != NULL &&
+    } else if (!v1_may_have_password(&line.method) && session->recorded != nullptr &&
                !session->recorded->has_key) {
         write_bytes(&out, text, size - (text[size - 1] == '\r'));
     } else if (line_text_is(&line.method, login) && line.params_count > 0 &&
@@ -234,7 +234,7 @@ void recording_note_line(struct session *session, const char *text, size_t size)
     } else {
         const char *open = memchr(line.method.text, '(', line.method.size); // arguments follow it
         write_format(&out, "{\"id\":%.*s,\"method\":\"%.*s\",\"params\":\"***\"}", id_size, id,
-                     (int)(open != NULL ? open - line.method.text : line.method.size),
+                     (int)(open != nullptr ? open - line.method.text : line.method.size),
                      line.method.text);
     }
     add_message(session, is_request ? RECORDED_RECEIVED : RECORDED_UNREADABLE,
@@ -244,7 +244,7 @@ void recording_note_line(struct session *session, const char *text, size_t size)
 void recording_note_output(struct session *session, const struct buffer *lines)
 {
     struct text_span remainder = {(const char *)lines->data, lines->size};
-    while (session->recorded != NULL && session->protocol == SESSION_V1 && remainder.size > 0)
+    while (session->recorded != nullptr && session->protocol == SESSION_V1 && remainder.size > 0)
         add(session, (struct transcript_entry){.kind = RECORDED_SENT}, plain_text_line(&remainder));
 }
 
@@ -273,7 +273,7 @@ void recording_note_frame(struct session *session, const struct v2_frame *frame,
     struct v2_message message;
     bool is_login = frame->extension == 0 && (frame->type == V2_OPEN_STANDARD_CHANNEL ||
                                               frame->type == V2_OPEN_EXTENDED_CHANNEL);
-    if (!is_running(session->engine) || (session->recorded == NULL && !is_login))
+    if (!is_running(session->engine) || (session->recorded == nullptr && !is_login))
         return;
     bool is_read = v2_message_decode(frame, &message) == V2_MESSAGE_OK;
     struct v2_bytes *name = &message.open_channel.user_identity;
@@ -296,7 +296,7 @@ void recording_note_frame(struct session *session, const struct v2_frame *frame,
 void recording_note_close(struct session *session)
 {
     char text[160];
-    if (session->recorded == NULL)
+    if (session->recorded == nullptr)
         return;
     snprintf(text, sizeof(text), "closed: %s%s", stratum_close_text(session->close_reason),
              session->partial_size > 0 ? "; its last line has no end" : "");

@@ -47,7 +47,7 @@ struct recording {
 // Replaces the recording. `device` is an IP address, a worker name, a payout address or a whole
 // user name; letter case does not matter. Open connections are recorded only from a new login on.
 void stratum_record(struct stratum *stratum, const char *device, struct now now);
-const struct recording *stratum_recording(const struct stratum *stratum); // NULL: none yet
+const struct recording *stratum_recording(const struct stratum *stratum); // nullptr: none yet
 
 // Hooks for the engine. It passes messages to them only while stratum.recording is set.
 struct session;

@@ -54,16 +54,16 @@ static bool make_room(struct stratum *stratum, bool is_guest)
 void resume_park(struct session *session)
 {
     struct stratum *stratum = session->engine;
-    if (stratum->parked == NULL)
+    if (stratum->parked == nullptr)
         stratum->parked = memory_new(PARKED_MAX, sizeof(struct session *));
     if (stratum->parked_count == PARKED_MAX && !make_room(stratum, session->peer.is_guest)) {
         session_free(session);
         return;
     }
     free(session->partial);
-    session->partial = NULL;
+    session->partial = nullptr;
     free(session->unread);
-    session->unread = NULL;
+    session->unread = nullptr;
     session->parked_until.ms = stratum->now.mono.ms + stratum->config.resume_ms;
     stratum->parked[stratum->parked_count++] = session;
     stratum->guests.parked_count += session->peer.is_guest ? 1 : 0;
@@ -102,7 +102,7 @@ static struct session *find_connected(struct session *session, const uint8_t *na
 {
     struct session *other =
         map_find_number(session->engine->by_resume_key, number_of(name + EXTRANONCE_NUMBER_SIZE));
-    return other != NULL && other != session && has_name(other, name) ? other : NULL;
+    return other != nullptr && other != session && has_name(other, name) ? other : nullptr;
 }
 
 static void adopt(struct session *session, struct session *lost)
@@ -149,7 +149,7 @@ bool resume_adopt(struct session *session, const struct line_value *text)
     }
     struct session *living = find_connected(session, name);
     // A session with unprocessed shares still needs its jobs.
-    if (living == NULL || living->channel.jobs.count == 0 || living->unread != NULL)
+    if (living == nullptr || living->channel.jobs.count == 0 || living->unread != nullptr)
         return false;
     adopt(session, living);
     session_close(living, STRATUM_CLOSE_RESUMED);

@@ -41,7 +41,7 @@ static void take_slot(struct stratum *stratum, struct session *session)
 {
     if (stratum->slots_used == stratum->slots_count)
         grow_slots(stratum);
-    while (stratum->slots[stratum->slots_cursor] != NULL)
+    while (stratum->slots[stratum->slots_cursor] != nullptr)
         stratum->slots_cursor = (stratum->slots_cursor + 1) % stratum->slots_count;
     session->id = stratum->slots_cursor;
     session->id = next_number(session);
@@ -116,7 +116,7 @@ void session_close(struct session *session, enum stratum_close reason)
         return;
     if (stratum->out_session == session && reason == STRATUM_CLOSE_DISCONNECTED) {
         buffer_reset(&stratum->out); // the session has closed
-        stratum->out_session = NULL;
+        stratum->out_session = nullptr;
     } else if (stratum->out_session == session) {
         session_flush(stratum);
         if (session->state == SESSION_CLOSED)
@@ -127,7 +127,7 @@ void session_close(struct session *session, enum stratum_close reason)
     recording_note_close(session);
     failover_note_close(session);
     stratum->totals.closes[reason]++;
-    stratum->slots[session->id & SLOT_MASK] = NULL;
+    stratum->slots[session->id & SLOT_MASK] = nullptr;
     stratum->slots_used--;
     resume_remove(session);
     guests_remove(session);
@@ -163,7 +163,7 @@ void session_end(struct session *session, enum stratum_close reason)
     if (session->state != SESSION_OPEN)
         return;
     bool has_time = has_time_to_close(session) || (is_lost && session->channels_count <= 1);
-    if (has_time && !(is_lost && session->unread != NULL)) {
+    if (has_time && !(is_lost && session->unread != nullptr)) {
         session_close(session, reason);
         return;
     }
@@ -201,7 +201,7 @@ static void close_in_part(struct session *session)
 
 static bool waits_to_close(const struct session *session)
 {
-    return session->state == SESSION_ENDING && session->unread == NULL;
+    return session->state == SESSION_ENDING && session->unread == nullptr;
 }
 
 // Sends the written bytes. Sets the buffer aside first, because the transport can call back and
@@ -210,11 +210,11 @@ static void send_out(struct stratum *stratum)
 {
     struct session *session = stratum->out_session;
     struct buffer sending = stratum->out;
-    stratum->out_session = NULL;
+    stratum->out_session = nullptr;
     stratum->out = stratum->out_spare;
     stratum->out_spare = buffer_init(sending.size_max);
     if (session->state != SESSION_CLOSED && !sending.failed && sending.size > 0) {
-        if (stratum->recording != NULL)
+        if (stratum->recording != nullptr)
             recording_note_output(session, &sending);
         size_t queued =
             stratum->events.send(stratum->events.context, session->id, sending.data, sending.size);
@@ -224,7 +224,7 @@ static void send_out(struct stratum *stratum)
     }
     bool is_failed = sending.failed;
     buffer_reset(&sending);
-    if (stratum->out_spare.data == NULL)
+    if (stratum->out_spare.data == nullptr)
         stratum->out_spare = sending;
     else
         buffer_clear(&sending);
@@ -240,7 +240,7 @@ static void send_out(struct stratum *stratum)
 
 void session_flush(struct stratum *stratum)
 {
-    while (stratum->out_session != NULL)
+    while (stratum->out_session != nullptr)
         send_out(stratum);
 }
 
@@ -260,7 +260,7 @@ struct buffer *session_out_ahead(struct session *session)
 
 struct buffer *session_out(struct session *session)
 {
-    bool is_withheld = session->withheld != NULL && session->state == SESSION_OPEN;
+    bool is_withheld = session->withheld != nullptr && session->state == SESSION_OPEN;
     return is_withheld ? &session->withheld->answers : session_out_ahead(session);
 }
 
@@ -300,7 +300,7 @@ void session_set_device(struct session *session, const char *text, size_t size)
         bool is_plain = text[i] >= 0x20 && text[i] <= 0x7e && text[i] != '"' && text[i] != '\\';
         session->user_agent[i] = is_plain ? text[i] : '?';
     }
-    session->kind = miner_kind_find(session->user_agent, session->v2 != NULL);
+    session->kind = miner_kind_find(session->user_agent, session->v2 != nullptr);
 }
 
 static struct token_limit lines_limit(const struct session *session)
@@ -378,7 +378,7 @@ static struct mono_time next_deadline(const struct session *session)
     struct mono_time at = mono_after(session->line_at, config->idle_ms);
     at = mono_min(at, mono_after(session->blocked_since, config->blocked_ms));
     at = mono_min(at, mono_after(session->partial_since, config->blocked_ms));
-    if (session->withheld != NULL)
+    if (session->withheld != nullptr)
         at = mono_min(at, session->withheld->until);
     if (!session->has_line)
         at = mono_min(at, mono_after(session->line_awaited, config->first_line_ms));
@@ -422,7 +422,7 @@ void session_tick(struct session *session)
         close_in_part(session); // It stays the first in the schedule.
         return;
     }
-    if (session->withheld != NULL && stratum->now.mono.ms >= session->withheld->until.ms)
+    if (session->withheld != nullptr && stratum->now.mono.ms >= session->withheld->until.ms)
         failover_release(session);
     if (session->state == SESSION_CLOSED || close_if_overdue(session))
         return;

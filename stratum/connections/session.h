@@ -70,8 +70,8 @@ struct session {
     const struct dialect *dialect;
     enum session_protocol protocol;
     uint32_t hashes_pending;
-    struct v2_session *v2;     // It is NULL unless the client speaks Stratum V2.
-    struct withheld *withheld; // It is NULL unless answers are held back.
+    struct v2_session *v2;     // It is nullptr unless the client speaks Stratum V2.
+    struct withheld *withheld; // It is nullptr unless answers are held back.
     uint8_t resume_key[SESSION_RESUME_KEY_SIZE];
     uint32_t version_mask; // The miner negotiated to roll these version bits, if any.
     uint32_t version_sent; // This part of version_mask was announced for the current job.
@@ -90,10 +90,10 @@ struct session {
 
     char *partial; // This holds a line whose end has not arrived.
     size_t partial_size;
-    struct unread_bytes *unread; // It is NULL unless reading is paused.
+    struct unread_bytes *unread; // It is nullptr unless reading is paused.
     size_t queued;               // The transport has this many bytes left to send.
     struct token_bucket lines;
-    struct recorded_session *recorded; // It is NULL unless a recording may want the messages.
+    struct recorded_session *recorded; // It is nullptr unless a recording may want the messages.
 };
 
 // A dialect writes the messages that differ between Stratum V1 and V2.
@@ -105,7 +105,7 @@ struct dialect {
     void (*accepted)(struct channel *channel, const struct request_id *id, double difficulty);
     void (*rejected)(struct channel *channel, const struct request_id *id,
                      enum stratum_verdict verdict);
-    // Tells the device that it is refused. `id` is NULL if that answers no request. Stratum V1
+    // Tells the device that it is refused. `id` is nullptr if that answers no request. Stratum V1
     // sends the reason, and V2 the code.
     void (*refused)(struct channel *channel, const struct request_id *id, const char *reason,
                     const char *code);

@@ -29,7 +29,7 @@ struct stratum_refused_device device_describe(const struct channel *channel, con
                                             .is_nearby =
                                                 turned_away_is_nearby(&channel->session->peer)};
     static_assert(sizeof(device.aux_address) >= ADDRESS_SIZE_MAX, "has room for an address");
-    if (aux != NULL)
+    if (aux != nullptr)
         address_encode(&aux->params, &channel->payee.aux, device.aux_address);
     snprintf(device.address, sizeof(device.address), "%s", channel->session->peer.text);
     snprintf(device.user, sizeof(device.user), "%s", channel->user.text);
@@ -61,7 +61,7 @@ static bool is_trusted(const struct channel *channel)
 static uint32_t message_room(const struct channel *channel, const struct workbase *work)
 {
     uint32_t sent =
-        miner_kind_message_room(channel->session->kind, work != NULL ? work->branch.count : 0);
+        miner_kind_message_room(channel->session->kind, work != nullptr ? work->branch.count : 0);
     return sent + channel->extranonce.fixed + channel->extranonce.rolled;
 }
 
@@ -80,14 +80,14 @@ static uint32_t limit_in(const struct channel *channel, const struct workbase *w
         most = device_lower_limit(most, message_room(channel, work));
     if (kind->coinbase_basis == MINER_PRESUMED && !presumes && !channel->is_diverted)
         most = 0;
-    return channel->session->v2 != NULL ? device_lower_limit(most, V2_COINBASE_MAX) : most;
+    return channel->session->v2 != nullptr ? device_lower_limit(most, V2_COINBASE_MAX) : most;
 }
 
 // A presumed limit applies here only to the node's own work. For another pool's work, the code that
 // opened the feed decides (struct stratum_needs).
 static uint32_t coinbase_max_in(const struct channel *channel, const struct workbase *work)
 {
-    return limit_in(channel, work, work == NULL || work->received == NULL);
+    return limit_in(channel, work, work == nullptr || work->received == nullptr);
 }
 
 uint32_t device_coinbase_max(const struct channel *channel)
@@ -104,7 +104,7 @@ uint32_t device_coinbase_allowed(const struct channel *channel, bool presumes)
 
 static bool is_within(const struct channel *channel, const struct workbase *work, uint32_t most)
 {
-    return most == 0 || work == NULL || workbase_coinbase_size(work, channel->is_early) <= most;
+    return most == 0 || work == nullptr || workbase_coinbase_size(work, channel->is_early) <= most;
 }
 
 static bool fits_table(const struct channel *channel, const struct workbase *work)
@@ -132,10 +132,10 @@ static const char *find_remedy(const struct channel *channel, size_t size)
 {
     const struct session *session = channel->session;
     // The same firmware with the other protocol.
-    const struct miner_kind *other = miner_kind_find(session->user_agent, session->v2 == NULL);
-    if (session->v2 == NULL && other->is_v2 && !other->is_extended_only)
+    const struct miner_kind *other = miner_kind_find(session->user_agent, session->v2 == nullptr);
+    if (session->v2 == nullptr && other->is_v2 && !other->is_extended_only)
         return "Use Stratum V2 with a standard channel (from firmware 2.14)";
-    if (session->v2 == NULL)
+    if (session->v2 == nullptr)
         return "Use other firmware, or a pool with fewer outputs";
     if (!session->kind->is_extended_only)
         return "Choose a standard channel in its settings";
@@ -254,7 +254,7 @@ static struct stratum_refused_device describe_unfit(const struct channel *channe
     error_append(&text, ". %s", find_remedy(channel, device.coinbase_size));
     if (is_own)
         error_append(&text, ", or choose solo mining: add +solo to the %s",
-                     channel->session->v2 != NULL ? "user name" : "password");
+                     channel->session->v2 != nullptr ? "user name" : "password");
     set_reason(&device, &text);
     return device;
 }
@@ -274,7 +274,7 @@ static void note_override(struct channel *channel, const struct workbase *work)
 {
     const struct session *session = channel->session;
     bool was_overridden = channel->is_device_overridden;
-    if (work == NULL || work->feed != session->engine->own)
+    if (work == nullptr || work->feed != session->engine->own)
         return;
     channel->is_device_overridden =
         (was_overridden || !fits_table(channel, work)) && is_trusted(channel);
@@ -293,7 +293,7 @@ static bool review_unfit(struct channel *channel)
     const struct stratum *stratum = channel->session->engine;
     const struct workbase *work = stratum->own->work;
     int64_t now_ms = stratum->now.mono.ms;
-    if (work == NULL)
+    if (work == nullptr)
         return false;
     if (device_fits_work(channel, work))
         return now_ms - channel->unfit_at.ms >= RECALL_MS ||
@@ -387,7 +387,7 @@ void device_refuse_broken(struct channel *channel, const struct job *control)
         channel->session->engine->config.pool_name, job_coinbase_size(control),
         device_lacks_rolling(channel) ? ". " STRATUM_ROLLING_ADVICE : "");
     device_report(channel, error.text);
-    device_refuse(channel, NULL, error.text, "all-shares-invalid");
+    device_refuse(channel, nullptr, error.text, "all-shares-invalid");
 }
 
 void stratum_each_refused(const struct stratum *stratum, stratum_refused_visitor *visitor,
@@ -440,7 +440,7 @@ static struct refused_entry *find(struct refused_ring *ring,
             strcmp(a->user_agent, device->user_agent) == 0 && strcmp(a->kind, device->kind) == 0)
             return &ring->entries[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 // A limit from the firmware table applies to all workers of an entry, so any of them can settle the
@@ -452,7 +452,7 @@ void device_note_working(const struct channel *channel)
         return;
     struct stratum_refused_device device = device_describe(channel, "");
     struct refused_entry *entry = find(ring, &device);
-    if (entry != NULL && entry->device.coinbase_size > 0 &&
+    if (entry != nullptr && entry->device.coinbase_size > 0 &&
         (entry->device.symptom == STRATUM_SYMPTOM_NONE ||
          strcmp(entry->device.user, device.user) == 0))
         entry->is_settled = true;
@@ -496,8 +496,8 @@ bool refused_ring_add(struct refused_ring *ring, const struct stratum_refused_de
     struct refused_entry *entry = find(ring, device);
     // Workers with the same problem are listed under their common name.
     bool is_shared =
-        entry != NULL && !entry->is_settled && strcmp(entry->device.user, device->user) != 0;
-    if (entry == NULL)
+        entry != nullptr && !entry->is_settled && strcmp(entry->device.user, device->user) != 0;
+    if (entry == nullptr)
         entry = add(ring, now);
     else if (entry->device.symptom != device->symptom || entry->device.is_solo != device->is_solo)
         entry->logged_at.ms = now.ms - REPEAT_MS;

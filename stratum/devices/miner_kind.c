@@ -186,7 +186,7 @@ static const struct miner_kind kinds[] = {
 
 const struct miner_kind *miner_kind_at(size_t index)
 {
-    return index < sizeof(kinds) / sizeof(kinds[0]) ? &kinds[index] : NULL;
+    return index < sizeof(kinds) / sizeof(kinds[0]) ? &kinds[index] : nullptr;
 }
 
 // A version as one number: 2016 for "bitaxe/BM1370/v2.16.1"; 0 if there is none.
@@ -194,10 +194,10 @@ static unsigned long version_of(const char *user_agent)
 {
     const char *version = strstr(user_agent, "/v");
     char *end;
-    if (version == NULL)
+    if (version == nullptr)
         return 0;
     unsigned long major = strtoul(version + 2, &end, 10);
-    return 1000 * major + (*end == '.' ? strtoul(end + 1, NULL, 10) : 0);
+    return 1000 * major + (*end == '.' ? strtoul(end + 1, nullptr, 10) : 0);
 }
 
 bool miner_kind_matches(enum miner_match match, const char *pattern, const char *user_agent)
@@ -206,7 +206,7 @@ bool miner_kind_matches(enum miner_match match, const char *pattern, const char 
     case MINER_PREFIX:
         return strncasecmp(user_agent, pattern, strlen(pattern)) == 0;
     case MINER_CONTAINS:
-        return strcasestr(user_agent, pattern) != NULL;
+        return strcasestr(user_agent, pattern) != nullptr;
     case MINER_EXACT:
         return strcasecmp(user_agent, pattern) == 0;
     case MINER_SINCE:

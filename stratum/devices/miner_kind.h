@@ -86,12 +86,12 @@ struct miner_kind {
     bool is_extended_only; // it cannot open a standard channel
     // The row applies only after a request for an extended channel with this min_extranonce_size.
     uint8_t extranonce_asked;
-    const char *devices; // its label in the manual's table; NULL: the name
+    const char *devices; // its label in the manual's table; nullptr: the name
 };
 
-// The rows in their order; NULL after the last one.
+// The rows in their order; nullptr after the last one.
 const struct miner_kind *miner_kind_at(size_t index);
-// Never returns NULL: the last row, "unknown", matches every user agent.
+// Never returns nullptr: the last row, "unknown", matches every user agent.
 const struct miner_kind *miner_kind_find(const char *user_agent, bool is_v2);
 // Like miner_kind_find, after a request for an extended channel, which can reveal the version.
 const struct miner_kind *miner_kind_find_extended(const char *user_agent, uint16_t extranonce_size);

@@ -12,7 +12,7 @@
 
 static struct suspect_device *find_key(const struct suspects *suspects, uint64_t key)
 {
-    return suspects->by_key != NULL ? map_find_number(suspects->by_key, key) : NULL;
+    return suspects->by_key != nullptr ? map_find_number(suspects->by_key, key) : nullptr;
 }
 
 static struct suspect_device *find(const struct channel *channel)
@@ -32,17 +32,17 @@ struct suspect_device *suspects_get(struct stratum *stratum, bool is_guest, uint
 {
     struct suspects *suspects = &engine_entrance(stratum, is_guest)->suspects;
     struct suspect_device *suspect = find_key(suspects, key);
-    if (suspects->by_key == NULL) {
+    if (suspects->by_key == nullptr) {
         suspects->by_key = map_new(stratum->env);
         TAILQ_INIT(&suspects->by_age);
-    } else if (suspect != NULL) {
+    } else if (suspect != nullptr) {
         TAILQ_REMOVE(&suspects->by_age, suspect, order);
     } else if (map_count(suspects->by_key) >=
                guests_part(&(struct stratum_peer){.is_guest = is_guest},
                            stratum->config.sessions_max)) {
         remove_oldest(suspects);
     }
-    if (suspect == NULL) {
+    if (suspect == nullptr) {
         suspect = memory_copy(&(struct suspect_device){.key = key}, sizeof(*suspect));
         map_set_number(suspects->by_key, key, suspect);
     }
@@ -59,14 +59,14 @@ void suspects_expire(struct suspects *suspects, struct mono_time now)
         remove_oldest(suspects);
     }
     map_free(suspects->by_key);
-    suspects->by_key = NULL;
+    suspects->by_key = nullptr;
 }
 
 // The key includes the protocol, because a device can have different limits in Stratum V1 and V2.
 uint64_t suspects_key(const struct channel *channel)
 {
     const struct session *session = channel->session;
-    const uint8_t head[] = {(uint8_t)session->peer.ip.family, channel->v2 != NULL ? 2 : 1};
+    const uint8_t head[] = {(uint8_t)session->peer.ip.family, channel->v2 != nullptr ? 2 : 1};
     uint64_t key;
     struct sha256 sha = sha256_init();
     sha256_update(&sha, head, sizeof(head));
@@ -86,7 +86,7 @@ bool suspects_is_ambiguous(const struct channel *channel, uint32_t size)
     if (session->peer.is_guest &&
         ban_is_trusted(session_entrance(session)->bans, &session->peer.ip))
         return true;
-    return suspect != NULL && suspect->working >= size &&
+    return suspect != nullptr && suspect->working >= size &&
            !mono_is_due(suspect->working_until, session->engine->now);
 }
 
@@ -95,7 +95,7 @@ void suspects_recall(struct channel *channel)
     const struct suspect_device *suspect = find(channel);
     struct screening *screening = &channel->screening;
     struct now now = channel->session->engine->now;
-    if (suspect == NULL)
+    if (suspect == nullptr)
         return;
     if (!mono_is_due(suspect->verdict.until, now) &&
         !suspects_is_ambiguous(channel, suspect->verdict.size)) {
@@ -138,7 +138,7 @@ void suspects_keep_test(const struct channel *channel, const struct screening_te
 void suspects_drop_test(const struct channel *channel)
 {
     struct suspect_device *suspect = find(channel);
-    if (suspect != NULL && suspect->test.round <= channel->screening.test.round)
+    if (suspect != nullptr && suspect->test.round <= channel->screening.test.round)
         suspect->test_until = channel->session->engine->now.mono;
 }
 
@@ -164,7 +164,8 @@ void suspects_note_valid(const struct channel *channel, uint32_t size)
 {
     struct suspect_device *suspect = find(channel);
     struct now now = channel->session->engine->now;
-    if (suspect == NULL || (size < suspect->working && !mono_is_due(suspect->working_until, now)))
+    if (suspect == nullptr ||
+        (size < suspect->working && !mono_is_due(suspect->working_until, now)))
         return;
     suspect->working = size;
     suspect->working_until = mono_after(now.mono, KEEP_MS);

@@ -25,7 +25,7 @@ struct suspect_device {
 };
 
 struct suspects {
-    struct map *by_key;                              // NULL while there are none
+    struct map *by_key;                              // nullptr while there are none
     TAILQ_HEAD(suspect_list, suspect_device) by_age; // the oldest first
 };
 

@@ -49,7 +49,7 @@ struct stratum_feed *feed_hold(struct stratum_feed *feed)
 
 void feed_release(struct stratum_feed *feed)
 {
-    if (feed == NULL || --feed->refs > 0)
+    if (feed == nullptr || --feed->refs > 0)
         return;
     free_list(feed->miners);
     free(feed);
@@ -59,14 +59,14 @@ void feed_release(struct stratum_feed *feed)
 static size_t room_of(const struct stratum_feed *feed)
 {
     const struct workbase *work = feed->work;
-    return work != NULL && work->received != NULL ? workbase_extranonce_size(work) : 0;
+    return work != nullptr && work->received != nullptr ? workbase_extranonce_size(work) : 0;
 }
 
 // Returns the feed's room. A feed without work is assumed to get the room that another pool left
 // most recently.
 static size_t likely_room(const struct stratum *stratum, const struct stratum_feed *feed)
 {
-    size_t room = feed->work != NULL ? room_of(feed) : stratum->foreign_room;
+    size_t room = feed->work != nullptr ? room_of(feed) : stratum->foreign_room;
     return room > 0 ? room : COINBASE_EXTRANONCE_SIZE;
 }
 
@@ -87,13 +87,13 @@ void feed_join(struct channel *channel, struct stratum_feed *feed)
 void feed_unlist(struct channel *channel)
 {
     struct feed_miners *list = channel->list;
-    if (list == NULL)
+    if (list == nullptr)
         return;
     spaces_remove(channel);
     struct channel *last = list->items[--list->count];
     last->feed_index = channel->feed_index;
     list->items[last->feed_index] = last;
-    channel->list = NULL;
+    channel->list = nullptr;
     if (list->count == 0 && list->dismissal != DISMISSAL_NONE)
         free_list(list);
 }
@@ -101,13 +101,13 @@ void feed_unlist(struct channel *channel)
 static void report_leaving(const struct stratum *stratum, struct stratum_feed *feed)
 {
     feed->used_until = mono_after(stratum->now.mono, FEED_UNDER_WAY_MS);
-    if (feed->events.miner_left != NULL)
+    if (feed->events.miner_left != nullptr)
         feed->events.miner_left(feed->events.context);
 }
 
 void feed_leave(struct channel *channel)
 {
-    if (channel->list == NULL)
+    if (channel->list == nullptr)
         return;
     feed_unlist(channel);
     report_leaving(channel->session->engine, channel->assigned);
@@ -116,7 +116,7 @@ void feed_leave(struct channel *channel)
 void feed_move(struct channel *channel, struct stratum_feed *feed)
 {
     struct stratum_feed *before = channel->assigned;
-    if (before == feed && (channel->list == NULL || channel->list->feed == feed))
+    if (before == feed && (channel->list == nullptr || channel->list->feed == feed))
         return;
     bool was_held = !split_has_work(channel);
     channel->is_diverted = channel->is_diverted && feed != channel->session->engine->own;
@@ -148,7 +148,7 @@ static void disconnect_unserved(struct channel *channel)
 bool feed_settle(struct channel *channel)
 {
     const struct feed_miners *list = channel->list;
-    if (list == NULL || list->feed == channel->assigned)
+    if (list == nullptr || list->feed == channel->assigned)
         return false;
     if (list->dismissal == DISMISSAL_END_DIVERSION)
         notes_set(channel->session, NOTE_NOT_DIVERTED, 1, NOT_DIVERTED_MS);
@@ -165,15 +165,15 @@ bool feed_settle(struct channel *channel)
 const struct stratum_feed *feed_shown(const struct channel *channel)
 {
     const struct feed_miners *list = channel->list;
-    if (list == NULL || list->dismissal == DISMISSAL_RETURN)
-        return NULL;
+    if (list == nullptr || list->dismissal == DISMISSAL_RETURN)
+        return nullptr;
     return list->dismissal == DISMISSAL_NONE ? list->feed : channel->assigned;
 }
 
 bool feed_shows_diverted(const struct channel *channel)
 {
     return channel->is_diverted &&
-           (channel->list == NULL || channel->list->dismissal != DISMISSAL_RETURN);
+           (channel->list == nullptr || channel->list->dismissal != DISMISSAL_RETURN);
 }
 
 // Moves all miners of `from` at once. With DISMISSAL_NONE, `to` must be a feed without miners. With
@@ -217,18 +217,19 @@ static void set_work(struct stratum *stratum, struct stratum_feed *feed, struct 
 {
     struct workbase *before = feed->work;
     feed->work = work;
-    if (feed != stratum->own && before == NULL && work != NULL)
+    if (feed != stratum->own && before == nullptr && work != nullptr)
         stratum->feeds_working++;
-    if (feed != stratum->own && before != NULL && work == NULL)
+    if (feed != stratum->own && before != nullptr && work == nullptr)
         stratum->feeds_working--;
     if (room_of(feed) > 0)
         stratum->foreign_room = room_of(feed);
     // Diverted miners have feeds of their own, and may be mining solo until its first work.
     bool is_awaited =
-        before == NULL && feed->miners->count > 0 && feed->miners->items[0]->is_diverted;
+        before == nullptr && feed->miners->count > 0 && feed->miners->items[0]->is_diverted;
     if (stratum->split_percent > 0 || is_awaited)
         walk_feed(stratum, WALK_CHOOSE, feed->miners, WALK_LOOK);
-    if (feed == stratum->own && (before == NULL) != (work == NULL) && stratum->split_percent > 0)
+    if (feed == stratum->own && (before == nullptr) != (work == nullptr) &&
+        stratum->split_percent > 0)
         walk_begin(stratum, WALK_CHOOSE);
     engine_release_work(stratum, before);
 }
@@ -236,7 +237,7 @@ static void set_work(struct stratum *stratum, struct stratum_feed *feed, struct 
 void stratum_set_work(struct stratum *stratum, const struct stratum_work *source, struct now now)
 {
     engine_enter(stratum, now);
-    struct stratum_feed *feed = source->feed != NULL ? source->feed : stratum->own;
+    struct stratum_feed *feed = source->feed != nullptr ? source->feed : stratum->own;
     bool is_clean = source->is_clean || !hash_equal(&feed->prev, &source->prev);
     if (is_clean) {
         feed->prev = source->prev;
@@ -248,7 +249,7 @@ void stratum_set_work(struct stratum *stratum, const struct stratum_work *source
     struct stratum_work rollable = *source;
     rollable.version &= ~stratum->config.version_mask | source->version_fixed;
     struct workbase *work = workbase_new(&rollable, feed->era, stratum->now.mono);
-    if (feed->work != NULL && workbase_is_resent(work, feed->work)) {
+    if (feed->work != nullptr && workbase_is_resent(work, feed->work)) {
         work->made = feed->work->made; // Otherwise the time of its jobs would step back.
         work->undivided_time = feed->work->undivided_time;
     }
@@ -271,7 +272,7 @@ void stratum_hold(struct stratum *stratum, const char *reason, struct now now)
 {
     engine_enter(stratum, now);
     service_hold(&stratum->service, reason, stratum->now.mono);
-    set_work(stratum, stratum->own, NULL);
+    set_work(stratum, stratum->own, nullptr);
     engine_leave(stratum);
 }
 
@@ -279,7 +280,7 @@ bool stratum_feed_has_space(const struct stratum *stratum, const struct stratum_
                             struct channel_id id)
 {
     const struct channel *channel = engine_channel(stratum, id);
-    return channel != NULL && has_space_for(feed, channel);
+    return channel != nullptr && has_space_for(feed, channel);
 }
 
 void stratum_feed_assign(struct stratum *stratum, struct channel_id id, struct stratum_feed *feed,
@@ -287,10 +288,10 @@ void stratum_feed_assign(struct stratum *stratum, struct channel_id id, struct s
 {
     engine_enter(stratum, now);
     struct channel *channel = engine_channel(stratum, id);
-    if (channel != NULL)
+    if (channel != nullptr)
         feed_settle(channel);
-    if (channel != NULL && !channel->is_closed)
-        feed_move(channel, feed != NULL ? feed : stratum->own);
+    if (channel != nullptr && !channel->is_closed)
+        feed_move(channel, feed != nullptr ? feed : stratum->own);
     engine_leave(stratum);
 }
 
@@ -299,10 +300,10 @@ size_t stratum_feed_move(struct stratum *stratum, struct stratum_feed *from,
 {
     size_t count = 0;
     engine_enter(stratum, now);
-    struct stratum_feed *target = to != NULL ? to : stratum->own;
+    struct stratum_feed *target = to != nullptr ? to : stratum->own;
     if (most >= from->miners->count && target->miners->count == 0) {
         count = from->miners->count;
-        move_all(stratum, from, target, to != NULL ? DISMISSAL_NONE : DISMISSAL_RETURN);
+        move_all(stratum, from, target, to != nullptr ? DISMISSAL_NONE : DISMISSAL_RETURN);
     }
     for (; count < most && from->miners->count > 0; count++)
         feed_move(from->miners->items[from->miners->count - 1], target);
@@ -329,7 +330,7 @@ void stratum_feed_refuse(struct stratum *stratum, struct stratum_feed *feed,
 {
     engine_enter(stratum, now);
     feed->miners->mismatch =
-        (struct stratum_mismatch){mismatch->lack, mismatch->coinbase_size, NULL};
+        (struct stratum_mismatch){mismatch->lack, mismatch->coinbase_size, nullptr};
     error_set(&feed->miners->reason, "%s", mismatch->reason);
     move_all(stratum, feed, stratum->own, DISMISSAL_REFUSE);
     engine_leave(stratum);
@@ -339,7 +340,7 @@ struct stratum_feed_view stratum_feed_view(const struct stratum_feed *feed, stru
 {
     return (struct stratum_feed_view){.context = feed->events.context,
                                       .miners = feed->miners->count,
-                                      .has_work = feed->work != NULL,
+                                      .has_work = feed->work != nullptr,
                                       .expects_shares = feed->miners->count > 0 ||
                                                         feed->hashes_pending > 0 ||
                                                         !mono_is_due(feed->used_until, now)};
@@ -353,11 +354,11 @@ static uint64_t ignore_share(void *, const struct stratum_share *)
 void stratum_feed_close(struct stratum *stratum, struct stratum_feed *feed, struct now now)
 {
     engine_enter(stratum, now);
-    feed->events.miner_left = NULL;
-    feed->events.miner_wished = NULL;
+    feed->events.miner_left = nullptr;
+    feed->events.miner_wished = nullptr;
     feed->events.share_found = ignore_share; // The engine reports stale blocks, too.
-    stratum_feed_move(stratum, feed, NULL, SIZE_MAX, now);
-    set_work(stratum, feed, NULL);
+    stratum_feed_move(stratum, feed, nullptr, SIZE_MAX, now);
+    set_work(stratum, feed, nullptr);
     feed->era += FEED_ERAS_STALE;
     feed_release(feed);
     engine_leave(stratum);

@@ -30,7 +30,7 @@ struct feed_miners {
     struct stratum_feed *feed;
     struct channel **items;
     size_t count, capacity;
-    struct spaces *spaces; // It is NULL until the first miner joins.
+    struct spaces *spaces; // It is nullptr until the first miner joins.
     enum dismissal dismissal;
     struct stratum_mismatch mismatch; // DISMISSAL_REFUSE reports this cause.
     struct error reason;              // This holds the text of `mismatch`.
@@ -46,7 +46,7 @@ struct feed_miners {
 struct stratum_feed {
     uint32_t refs;
     struct stratum_feed_events events;
-    struct workbase *work; // It is NULL while the feed has no work.
+    struct workbase *work; // It is nullptr while the feed has no work.
     struct hash256 prev;   // The latest work builds on this block.
     // Each clean work, as for a new block, begins an era. Jobs of earlier eras are stale.
     uint64_t era;
@@ -63,7 +63,7 @@ struct stratum_feed {
 
 // feed.c
 struct stratum_feed *feed_hold(struct stratum_feed *feed);
-void feed_release(struct stratum_feed *feed); // Accepts NULL.
+void feed_release(struct stratum_feed *feed); // Accepts nullptr.
 // Assigns the channel to the feed, with a reference to it.
 void feed_join(struct channel *channel, struct stratum_feed *feed);
 // Takes the channel off its feed's list, and reports miner_left. The channel keeps its reference.
@@ -71,7 +71,7 @@ void feed_leave(struct channel *channel);
 void feed_unlist(struct channel *channel); // Works like feed_leave, without the event.
 // Updates the channel after its whole list was moved or dismissed. Returns false if it was not.
 bool feed_settle(struct channel *channel);
-// These two return what reports show of a miner, even before feed_settle has updated it. NULL
+// These two return what reports show of a miner, even before feed_settle has updated it. nullptr
 // stands for the node's own feed.
 const struct stratum_feed *feed_shown(const struct channel *channel);
 bool feed_shows_diverted(const struct channel *channel);
@@ -105,7 +105,7 @@ void spaces_remove(const struct channel *channel); // Call it before the channel
 // Returns true if no other miner of the list can build the same coinbase. A channel that is in the
 // list then keeps its space.
 bool spaces_check(struct feed_miners *list, const struct channel *channel, size_t room);
-void spaces_free(struct spaces *spaces); // Accepts NULL.
+void spaces_free(struct spaces *spaces); // Accepts nullptr.
 
 // slice.c
 // During a slice, a miner works either for this pool or *apart* from it: solo, or for another pool.
@@ -136,7 +136,8 @@ bool split_divert(struct channel *channel);
 void split_recall(struct channel *channel);
 // Returns true if the miner's feed has work, and its route lets it have that work.
 bool split_has_work(const struct channel *channel);
-// Returns sentences that explain why the split leaves this miner on the node's own work, or NULL.
+// Returns sentences that explain why the split leaves this miner on the node's own work, or
+// nullptr.
 const char *split_obstacle(const struct channel *channel);
 
 #endif

@@ -28,7 +28,7 @@ static uint32_t rolled_bits(const struct session *session)
 {
     if (session->engine->algorithm->is_slow)
         return 0;
-    bool is_probe = session->version_mask == 0 && session->v2 == NULL &&
+    bool is_probe = session->version_mask == 0 && session->v2 == nullptr &&
                     session->kind->failover == MINER_FAILS_ON_CLOSE;
     return is_probe ? session->engine->config.version_mask : session->version_mask;
 }
@@ -57,7 +57,7 @@ void stratum_needs_add(struct stratum_needs *all, const struct stratum_needs *on
 static double wished_difficulty(const struct channel *channel)
 {
     const struct difficulty_wishes *wishes = &channel->wishes;
-    bool has_wish = channel->v2 == NULL && wishes->suggested > 0 && wishes->fixed <= 0;
+    bool has_wish = channel->v2 == nullptr && wishes->suggested > 0 && wishes->fixed <= 0;
     return has_wish
                ? fmax(fmax(wishes->suggested, floor_of_chips(channel)), least_difficulty(channel))
                : 0;
@@ -86,7 +86,7 @@ void needs_count(const struct channel *channel)
 void needs_recount(const struct channel *channel, uint64_t round)
 {
     struct feed_miners *list = channel->list;
-    if (list == NULL)
+    if (list == nullptr)
         return;
     if (list->round != round) {
         list->round = round;
@@ -121,7 +121,7 @@ struct stratum_demand stratum_feed_demand(const struct stratum_feed *feed, struc
 void needs_report_wish(const struct channel *channel)
 {
     const struct stratum_feed_events *events = &channel->assigned->events;
-    if (!channel->is_closed && events->miner_wished != NULL && channel->wishes.suggested > 0)
+    if (!channel->is_closed && events->miner_wished != nullptr && channel->wishes.suggested > 0)
         events->miner_wished(events->context);
 }
 
@@ -145,5 +145,5 @@ void needs_refuse(struct channel *channel, const struct stratum_mismatch *mismat
     else
         device_report(channel, error.text);
     turned_away_add(channel, REBUFF_NO_WORK);
-    device_refuse(channel, NULL, error.text, lacks[lack].code);
+    device_refuse(channel, nullptr, error.text, lacks[lack].code);
 }

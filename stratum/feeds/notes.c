@@ -7,7 +7,7 @@
 
 static uint64_t key_of(const struct session *session, enum note_kind kind)
 {
-    const uint8_t head[] = {(uint8_t)kind, session->v2 != NULL};
+    const uint8_t head[] = {(uint8_t)kind, session->v2 != nullptr};
     uint64_t key;
     struct sha256 sha = sha256_init();
     sha256_update(&sha, head, sizeof(head));

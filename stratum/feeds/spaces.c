@@ -35,7 +35,7 @@ struct spaces {
 
 void spaces_free(struct spaces *spaces)
 {
-    if (spaces == NULL)
+    if (spaces == nullptr)
         return;
     for (size_t i = 0; i < SECTIONS; i++)
         free(spaces->sections[i].items);
@@ -111,7 +111,7 @@ static void set_room(struct stratum *stratum, struct feed_miners *list, size_t r
 void spaces_add(const struct channel *channel, size_t room)
 {
     struct feed_miners *list = channel->list;
-    if (list->spaces == NULL)
+    if (list->spaces == nullptr)
         list->spaces = memory_new(1, sizeof(*list->spaces));
     struct spaces *spaces = list->spaces;
     spaces->claims =

@@ -67,7 +67,7 @@ static bool awaits_pool_solo(const struct channel *channel)
 
 bool split_has_work(const struct channel *channel)
 {
-    return channel->feed->work != NULL &&
+    return channel->feed->work != nullptr &&
            (route_of(channel) != STRATUM_ROUTE_HELD || awaits_pool_solo(channel) ||
             channel->assigned != channel->session->engine->own);
 }
@@ -80,7 +80,7 @@ static enum obstacle find_obstacle(const struct channel *channel)
         return OBSTACLE_NONE;
     if (channel->session->peer.is_guest)
         return OBSTACLE_GUEST;
-    if (channel->assigned == stratum->own || work == NULL)
+    if (channel->assigned == stratum->own || work == nullptr)
         return OBSTACLE_NONE;
     if (!device_fits_work(channel, work))
         return OBSTACLE_COINBASE;
@@ -90,7 +90,7 @@ static enum obstacle find_obstacle(const struct channel *channel)
         return OBSTACLE_ROOM;
     if (!channel->rolls_seven)
         return OBSTACLE_EXTRANONCE;
-    return channel->v2 != NULL ? OBSTACLE_SEVEN_V2 : OBSTACLE_SEVEN_V1;
+    return channel->v2 != nullptr ? OBSTACLE_SEVEN_V2 : OBSTACLE_SEVEN_V1;
 }
 
 const char *split_obstacle(const struct channel *channel)
@@ -135,14 +135,14 @@ static struct stratum_feed *find_feed(struct channel *channel)
     else if (!channel->must_reconnect)
         channel->switch_at = take_reconnect_turn(stratum);
     channel->must_reconnect = obstacle == OBSTACLE_EXTRANONCE;
-    if (awaits_pool_solo(channel) && assigned->work == NULL)
+    if (awaits_pool_solo(channel) && assigned->work == nullptr)
         return stratum->own;
     if (!is_split(channel) || assigned == stratum->own)
         return assigned->yields ? stratum->own : assigned;
-    if (assigned->work == NULL || obstacle != OBSTACLE_NONE)
+    if (assigned->work == nullptr || obstacle != OBSTACLE_NONE)
         return stratum->own;
     channel->split_percent = stratum->split_percent;
-    if (stratum->own->work == NULL)
+    if (stratum->own->work == nullptr)
         return assigned;
     struct slice slice = slice_split_of(channel);
     channel->switch_at = slice.until;
@@ -154,7 +154,7 @@ bool split_choose(struct channel *channel)
     struct mono_time now = channel->session->engine->now.mono;
     struct stratum_feed *before = channel->feed;
     channel->feed = find_feed(channel);
-    if (channel->feed != before && channel->v2 != NULL)
+    if (channel->feed != before && channel->v2 != nullptr)
         channel->v2->era = 0;
     if (channel->feed != before && channel->is_mining) {
         channel->is_job_clean = true;
@@ -241,7 +241,7 @@ bool split_divert(struct channel *channel)
     struct stratum_feed *before = channel->assigned;
     if (channel->is_diverted)
         return true;
-    if (stratum->diverter == NULL || session->peer.is_guest ||
+    if (stratum->diverter == nullptr || session->peer.is_guest ||
         stratum_is_node(session->user_agent) || notes_get(session, NOTE_NOT_DIVERTED) != 0 ||
         !stratum->diverter(stratum->diverter_context))
         return false;

@@ -23,7 +23,7 @@ void stratum_save(struct stratum *stratum, const struct stratum_saver *saver, st
 
 struct stratum_restorer {
     void *context;
-    // Creates the owner of a work. NULL if that is impossible: jobs of this work are dropped.
+    // Creates the owner of a work. nullptr if that is impossible: jobs of this work are dropped.
     void *(*restore_owner)(void *context, struct codec *codec);
 };
 // Continues in a new engine, before its first work. Sessions keep their ids. Reports no events

@@ -36,7 +36,7 @@ static void fill_coinbase(struct whole_work *whole, const struct stratum_work *s
     struct workbase *work = &whole->work;
     struct received_coinbase *received = &whole->received;
     const uint8_t *prefix = whole->bytes;
-    if (source->suffix == NULL) {
+    if (source->suffix == nullptr) {
         for (size_t early = 0; early < 2; early++)
             coinbase_prefix_init(&work->prefixes[early], prefix, source->prefix_size, early == 1);
         return;
@@ -76,13 +76,13 @@ struct workbase *workbase_new(const struct stratum_work *source, uint64_t era, s
     size_t bytes = source->prefix_size + source->suffix_size;
     // hex_encode also writes a terminating zero.
     size_t size = sizeof(struct whole_work) + bytes + 2 * source->prefix_size + 1 + out.size;
-    struct whole_work *whole = memory_resize(NULL, size, 1);
+    struct whole_work *whole = memory_resize(nullptr, size, 1);
     struct workbase *work = &whole->work;
     *work = workbase_of(source);
     work->era = era;
     work->made = now;
     memcpy(whole->bytes, source->prefix, source->prefix_size);
-    if (source->suffix != NULL)
+    if (source->suffix != nullptr)
         memcpy(whole->bytes + source->prefix_size, source->suffix, source->suffix_size);
     fill_coinbase(whole, source);
     work->prefix_hex = (char *)whole->bytes + bytes;
@@ -120,7 +120,8 @@ static struct own_prefix *own_prefix_new(const struct coinbase_prefix *shared,
 
 const struct coinbase_prefix *job_prefix(const struct job *job)
 {
-    return job->own_prefix != NULL ? &job->own_prefix->prefix : &job->work->prefixes[job->is_early];
+    return job->own_prefix != nullptr ? &job->own_prefix->prefix
+                                      : &job->work->prefixes[job->is_early];
 }
 
 void job_coinbase_message(const struct job *job, const uint8_t *extranonce,
@@ -128,7 +129,7 @@ void job_coinbase_message(const struct job *job, const uint8_t *extranonce,
 {
     struct coinbase_end end = {&job->commitment.share_info_hash, extranonce, job->work->height};
     const struct received_coinbase *received = job->work->received;
-    if (received != NULL) {
+    if (received != nullptr) {
         *message = (struct roots_message){.begun = received->hashed,
                                           .middle = received->after,
                                           .middle_size = received->after_size};
@@ -218,8 +219,8 @@ static bool is_same(const struct job *job, const struct job *wanted, struct byte
            payee_equal(&job->payee, &wanted->payee) &&
            is_same_commitment(&job->commitment, &wanted->commitment) &&
 
-           (own != NULL ? own->size : 0) == own_prefix.size &&
-           (own == NULL || memcmp(own->bytes, own_prefix.data, own->size) == 0);
+           (own != nullptr ? own->size : 0) == own_prefix.size &&
+           (own == nullptr || memcmp(own->bytes, own_prefix.data, own->size) == 0);
 }
 
 static struct job **chain_of(const struct workbase *work, uint32_t hash)
@@ -242,7 +243,7 @@ static void grow_table(struct workbase *work)
     work->chains_count = count == 0 ? CHAINS_FIRST : 4 * count;
     work->jobs = memory_new(work->chains_count, sizeof(struct job *));
     for (size_t i = 0; i < count; i++) {
-        for (struct job *job = chains[i], *next; job != NULL; job = next) {
+        for (struct job *job = chains[i], *next; job != nullptr; job = next) {
             next = job->next;
             add_to_chain(job);
         }
@@ -257,7 +258,7 @@ struct job *job_hold(const struct job *wanted, struct bytes_view own_prefix,
     uint32_t hash = hash_of(wanted, secret);
     if (work->jobs_count == work->chains_count)
         grow_table(work);
-    for (struct job *job = *chain_of(work, hash); job != NULL; job = job->next) {
+    for (struct job *job = *chain_of(work, hash); job != nullptr; job = job->next) {
         if (job->hash == hash && is_same(job, wanted, own_prefix)) {
             job->refs++;
             return job;
@@ -267,7 +268,7 @@ struct job *job_hold(const struct job *wanted, struct bytes_view own_prefix,
     job->refs = 1;
     job->hash = hash;
     job->own_prefix =
-        own_prefix.size > 0 ? own_prefix_new(&work->prefixes[job->is_early], own_prefix) : NULL;
+        own_prefix.size > 0 ? own_prefix_new(&work->prefixes[job->is_early], own_prefix) : nullptr;
     add_to_chain(job);
     work->jobs_count++;
     work->refs++;
@@ -289,7 +290,7 @@ struct workbase *job_free(struct job *job)
 
 void engine_release_job(struct stratum *stratum, struct job *job)
 {
-    if (job != NULL && --job->refs == 0)
+    if (job != nullptr && --job->refs == 0)
         engine_release_work(stratum, job_free(job));
 }
 
@@ -301,7 +302,7 @@ static size_t size_with(const struct coinbase_prefix *prefix)
 
 size_t workbase_extranonce_size(const struct workbase *work)
 {
-    return work->received != NULL ? work->received->extranonce_size : COINBASE_EXTRANONCE_SIZE;
+    return work->received != nullptr ? work->received->extranonce_size : COINBASE_EXTRANONCE_SIZE;
 }
 
 static size_t received_size(const struct received_coinbase *coinbase)
@@ -311,14 +312,14 @@ static size_t received_size(const struct received_coinbase *coinbase)
 
 size_t workbase_coinbase_size(const struct workbase *work, bool is_early)
 {
-    return work->received != NULL ? received_size(work->received)
-                                  : size_with(&work->prefixes[is_early]);
+    return work->received != nullptr ? received_size(work->received)
+                                     : size_with(&work->prefixes[is_early]);
 }
 
 size_t job_coinbase_size(const struct job *job)
 {
-    return job->work->received != NULL ? received_size(job->work->received)
-                                       : size_with(job_prefix(job));
+    return job->work->received != nullptr ? received_size(job->work->received)
+                                          : size_with(job_prefix(job));
 }
 
 static bool are_equal(const void *a, size_t a_size, const void *b, size_t b_size)
@@ -328,7 +329,7 @@ static bool are_equal(const void *a, size_t a_size, const void *b, size_t b_size
 
 static bool is_same_received(const struct received_coinbase *a, const struct received_coinbase *b)
 {
-    return a != NULL && b != NULL && a->extranonce_size == b->extranonce_size &&
+    return a != nullptr && b != nullptr && a->extranonce_size == b->extranonce_size &&
            are_equal(a->before, a->before_size, b->before, b->before_size) &&
            are_equal(a->after, a->after_size, b->after, b->after_size);
 }
@@ -357,7 +358,7 @@ bool job_is_alike(const struct job *a, const struct job *b)
 {
     if (!is_same_block(a->work, b->work))
         return false;
-    if (a->work->received != NULL || b->work->received != NULL)
+    if (a->work->received != nullptr || b->work->received != nullptr)
         return is_same_received(a->work->received, b->work->received);
     return hash_equal(&a->commitment.share_info_hash, &b->commitment.share_info_hash) &&
            is_same_prefix(job_prefix(a), job_prefix(b));
@@ -415,9 +416,9 @@ static void write_before(const struct job *job, byte_writer *put, struct buffer 
     const struct coinbase_prefix *prefix = job_prefix(job);
     const struct received_coinbase *received = job->work->received;
     uint8_t head[COINBASE_EARLY_HEAD_MAX];
-    if (received != NULL && put == write_hex) {
+    if (received != nullptr && put == write_hex) {
         write_bytes(out, job->work->prefix_hex, 2 * (size_t)received->before_size);
-    } else if (received != NULL) {
+    } else if (received != nullptr) {
         put(out, received->before, received->before_size);
     } else if (job->is_early) {
         put(out, head, coinbase_early_head(prefix, head));
@@ -435,9 +436,9 @@ static void write_after(const struct sent_job *sent, const uint8_t *number, byte
     uint8_t extranonce[COINBASE_EXTRANONCE_SIZE];
     const struct received_coinbase *received = sent->job->work->received;
     uint32_t locktime = (uint32_t)(sent->job->work->height - 1);
-    extranonce_write(sent->extranonce, number, NULL, extranonce);
+    extranonce_write(sent->extranonce, number, nullptr, extranonce);
     put(out, extranonce + given, workbase_extranonce_size(sent->job->work) - given);
-    if (received != NULL) {
+    if (received != nullptr) {
         put(out, received->after, received->after_size);
         return;
     }
@@ -485,13 +486,13 @@ void job_header(const struct job *job, const struct job_solution *solution,
                             .time = solution->time,
                             .bits = work->bits,
                             .nonce = solution->nonce};
-    if (solution->root != NULL) {
+    if (solution->root != nullptr) {
         header.merkle_root = *solution->root;
     } else {
         struct hash256 txid;
         struct roots_message coinbase;
         job_coinbase_message(job, solution->extranonce, &coinbase);
-        roots_hash(NULL, &coinbase, 1, &txid);
+        roots_hash(nullptr, &coinbase, 1, &txid);
         header.merkle_root = merkle_branch_root(&work->branch, &txid);
     }
     header_encode(&header, header_bytes);
@@ -503,7 +504,7 @@ void extranonce_write(struct extranonce_parts parts, const uint8_t number[EXTRAN
     size_t remainder = EXTRANONCE_NUMBER_SIZE - (size_t)parts.fixed;
     memset(out, 0, COINBASE_EXTRANONCE_SIZE);
     memcpy(out, number + remainder, parts.fixed);
-    if (rolled != NULL)
+    if (rolled != nullptr)
         memcpy(out + parts.fixed, rolled, parts.rolled);
     memcpy(out + parts.fixed + parts.rolled, number, remainder);
 }

@@ -31,7 +31,7 @@ struct extranonce_parts {
     uint8_t rolled;
 };
 
-// Writes the whole extranonce. `rolled` may be NULL for zeros.
+// Writes the whole extranonce. `rolled` may be nullptr for zeros.
 void extranonce_write(struct extranonce_parts parts, const uint8_t number[EXTRANONCE_NUMBER_SIZE],
                       const uint8_t *rolled, uint8_t out[COINBASE_EXTRANONCE_SIZE]);
 
@@ -65,7 +65,7 @@ struct workbase {
     bool has_toy_blocks;
     void *owner;
     struct coinbase_prefix prefixes[2];       // indexed by job.is_early
-    const struct received_coinbase *received; // replaces the prefixes; NULL for this pool's work
+    const struct received_coinbase *received; // replaces the prefixes; nullptr for this pool's work
     size_t tail_size;
     char *prefix_hex;   // of the whole prefix, without a terminating zero
     char *tail;         // the notify line from the branches to before ntime
@@ -105,7 +105,7 @@ struct job {
     uint32_t hash;                 // hash for the table work->jobs
     struct job *next;              // next job in the same chain of that table
     struct workbase *work;         // holds a reference
-    struct own_prefix *own_prefix; // NULL: the work's prefix
+    struct own_prefix *own_prefix; // nullptr: the work's prefix
     bool is_early;                 // the extranonce is in the scriptSig
     bool is_complete;              // miners receive a merkle root, and cannot change the extranonce
     struct payee payee;
@@ -163,7 +163,7 @@ struct job_solution {
     uint32_t time;
     uint32_t nonce;
     uint32_t version;
-    const struct hash256 *root; // merkle root for this extranonce; NULL if not known yet
+    const struct hash256 *root; // merkle root for this extranonce; nullptr if not known yet
 };
 void job_header(const struct job *job, const struct job_solution *solution,
                 uint8_t header[HEADER_SIZE]);

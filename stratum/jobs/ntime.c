@@ -53,7 +53,7 @@ static int64_t unused_after(uint32_t used, int64_t last_safe)
 // A miner that rolls the whole extranonce of another pool has the same roots on each connection.
 static bool is_undivided(const struct sent_job *sent)
 {
-    return sent->extranonce.fixed == 0 && sent->job->work->received != NULL &&
+    return sent->extranonce.fixed == 0 && sent->job->work->received != nullptr &&
            !sent->job->is_complete;
 }
 

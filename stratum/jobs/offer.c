@@ -59,7 +59,7 @@ static void extend_queue(struct stratum *stratum, struct channel *const *channel
     struct channel_ranking both = {.count = old.count - next_old + added.count,
                                    .first_count = added.first_count};
     both.first_count += old.first_count > next_old ? old.first_count - next_old : 0;
-    both.items = memory_resize(NULL, both.count + 1, sizeof(*both.items));
+    both.items = memory_resize(nullptr, both.count + 1, sizeof(*both.items));
     for (size_t i = 0; i < both.count; i++) {
         bool is_old =
             next_added == added.count ||
@@ -122,7 +122,7 @@ void offer_continue(struct stratum *stratum)
          offers->next < queue->count;
          seen++) {
         struct channel *channel = engine_channel(stratum, queue->items[offers->next++].channel);
-        if (channel == NULL || !channel->is_offered)
+        if (channel == nullptr || !channel->is_offered)
             continue;
         if (offers->next < queue->count)
             engine_prefetch_channel(engine_channel(stratum, queue->items[offers->next].channel));
@@ -133,7 +133,7 @@ void offer_continue(struct stratum *stratum)
     if (offers->next < queue->count)
         return;
     free(queue->items);
-    offers->queue = (struct channel_ranking){.items = NULL};
+    offers->queue = (struct channel_ranking){.items = nullptr};
     offers->next = 0;
 }
 

@@ -52,8 +52,8 @@ static void sort_by_digit(const struct ranked *from, struct ranked *to, size_t c
 struct channel_ranking rank_channels(struct stratum *stratum, struct channel *const *channels,
                                      size_t count, rank_choose *choose, bool is_coarse)
 {
-    struct channel_ranking ranking = {.items =
-                                          memory_resize(NULL, count + 1, sizeof(*ranking.items))};
+    struct channel_ranking ranking = {
+        .items = memory_resize(nullptr, count + 1, sizeof(*ranking.items))};
     for (size_t i = 0; i < count; i++) {
         if (i + CHANNELS_AHEAD < count)
             rank_prefetch(channels[i + CHANNELS_AHEAD]);
@@ -65,7 +65,7 @@ struct channel_ranking rank_channels(struct stratum *stratum, struct channel *co
             (struct ranked){channels[i]->id, is_coarse ? key | KEY_FRACTION : key};
         ranking.first_count += class == RANK_FIRST ? 1 : 0;
     }
-    struct ranked *spare = memory_resize(NULL, ranking.count + 1, sizeof(*spare));
+    struct ranked *spare = memory_resize(nullptr, ranking.count + 1, sizeof(*spare));
     for (unsigned shift = 0; shift < 32; shift += 2 * DIGIT_BITS) {
         sort_by_digit(ranking.items, spare, ranking.count, shift);
         sort_by_digit(spare, ranking.items, ranking.count, shift + DIGIT_BITS);

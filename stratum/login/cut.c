@@ -52,14 +52,14 @@ struct login_cuts login_cut_find(const char *user_agent, const struct line_value
     struct login_cuts cuts = {.user.size = 0};
     struct field_size sizes[CUT_FIELDS_COUNT] = {{0, 0}};
     char text[OPTION_TEXT_MAX + 1];
-    if (line_to_text(user, text, sizeof(text), NULL)) {
+    if (line_to_text(user, text, sizeof(text), nullptr)) {
         const char *dot = strchr(text, '.');
         sizes[CUT_USER] = measure(text);
-        sizes[CUT_WORKER] = measure(dot != NULL ? dot + 1 : "");
+        sizes[CUT_WORKER] = measure(dot != nullptr ? dot + 1 : "");
     }
-    if (password != NULL && line_to_text(password, text, sizeof(text), NULL))
+    if (password != nullptr && line_to_text(password, text, sizeof(text), nullptr))
         sizes[CUT_PASSWORD] = measure(text);
-    bool may_be_proxy = miner_kind_find(user_agent, password == NULL)->may_be_proxy;
+    bool may_be_proxy = miner_kind_find(user_agent, password == nullptr)->may_be_proxy;
     for (size_t i = 0; i < sizeof(limits) / sizeof(limits[0]); i++) {
         const struct field_limit *limit = &limits[i];
         struct field_size size = sizes[limit->field];
@@ -68,7 +68,7 @@ struct login_cuts login_cut_find(const char *user_agent, const struct line_value
         if ((is_own || may_be_proxy) && (size.sent == limit->size || size.decoded == limit->size))
             *cut = (struct login_cut){limit->size, is_own};
     }
-    if (password == NULL && user->size == V2_IDENTITY_MAX)
+    if (password == nullptr && user->size == V2_IDENTITY_MAX)
         cuts.user = (struct login_cut){V2_IDENTITY_MAX, true};
     return cuts;
 }

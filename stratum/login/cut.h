@@ -14,7 +14,7 @@ struct login_cuts {
     struct login_cut user, password;
 };
 
-// `password` is NULL in Stratum V2.
+// `password` is nullptr in Stratum V2.
 struct login_cuts login_cut_find(const char *user_agent, const struct line_value *user,
                                  const struct line_value *password);
 

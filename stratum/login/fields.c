@@ -66,7 +66,7 @@ static void list_ignored(struct parser *parser, struct text_span word,
     char entry[ENTRY_SIZE + USER_NAME_SLACK];
     struct buffer out = buffer_init_fixed(entry, sizeof(entry) - 1);
     user_name_write_safe(word, SHOWN_SIZE_MAX, &out);
-    if (value != NULL) {
+    if (value != nullptr) {
         write_u8(&out, '=');
         user_name_write_safe(value->size <= SHOWN_SIZE_MAX ? *value : text_span_of("..."),
                              SHOWN_SIZE_MAX, &out);
@@ -110,7 +110,7 @@ static enum key key_of(const struct aux_chain *aux, const struct option_item *it
         if (option_text_is(item->key, keys[i].word))
             return keys[i].key;
     }
-    return aux != NULL && option_text_is(item->key, aux->password_key) ? KEY_AUX : KEY_UNKNOWN;
+    return aux != nullptr && option_text_is(item->key, aux->password_key) ? KEY_AUX : KEY_UNKNOWN;
 }
 
 // True for "key=value". Base64 also has '=', at its end.
@@ -130,7 +130,7 @@ static bool is_team(const struct option_item *item)
 
 static bool is_address(struct text_span text, struct address_typed *address)
 {
-    address_typed_read(NULL, text.at, text.size, address);
+    address_typed_read(nullptr, text.at, text.size, address);
     return option_guess_has_address(text_span_of(address->text));
 }
 
@@ -143,7 +143,7 @@ static bool is_payout(const struct parser *parser, const struct address_typed *a
         strncasecmp(address->text, name->text, address->size) == 0)
         return true;
     const struct chain_params *coin = address_find_coin(name->text, name->address_size);
-    return coin != NULL &&
+    return coin != nullptr &&
            address_decode(coin, name->text, name->address_size, &payout) == ADDRESS_OK &&
            address_decode(coin, address->text, address->size, &other) == ADDRESS_OK &&
            script_equal(&payout, &other);
@@ -247,7 +247,7 @@ static bool read_address(struct parser *parser, struct text_span text)
         check_remainder(parser, text, &address);
         return true;
     }
-    return parser->aux != NULL &&
+    return parser->aux != nullptr &&
            address_decode(&parser->aux->params, address.text, address.size, &script) ==
                ADDRESS_OK &&
            read_aux(parser, text);
@@ -328,7 +328,7 @@ static bool ignore_item(struct parser *parser, const struct option_item *item)
         parser->out->bad_team_in = "user name";
         list_ignored(parser, text_span_of("team"), &item->whole);
     } else if (!is_filler(item->body)) {
-        list_ignored(parser, item->body.size <= SHOWN_SIZE_MAX ? item->body : hidden, NULL);
+        list_ignored(parser, item->body.size <= SHOWN_SIZE_MAX ? item->body : hidden, nullptr);
     }
     return false;
 }
@@ -382,7 +382,7 @@ static bool read_cut_item(struct parser *parser, const struct option_item *item)
     if (is_valid && (is_open_team || read->fixed != old->fixed || read->start != old->start ||
                      read->min != old->min)) {
         *parser->out = before;
-        list_ignored(parser, item->body, NULL);
+        list_ignored(parser, item->body, nullptr);
     }
     return is_valid;
 }
@@ -401,7 +401,7 @@ static void read_options(struct parser *parser, const struct option_text *text, 
         // comma.
         if (parser->is_password) {
             check_unused(parser, item.suffix);
-            parser->has_secret |= memchr(item.suffix.at, '=', item.suffix.size) != NULL;
+            parser->has_secret |= memchr(item.suffix.at, '=', item.suffix.size) != nullptr;
         } else if (option_text_is(item.suffix, ".solo") && !parser->mode.is_solo) {
             fail(parser, LOGIN_FIELDS_UNCLEAR_SOLO);
         }
@@ -434,10 +434,10 @@ static bool is_second_address(const struct option_text *text, const struct name_
                               const struct aux_chain *aux, const struct option_item *item)
 {
     struct address_typed address;
-    if (aux == NULL || !item->has_comma || item->has_plus || item->has_at ||
+    if (aux == nullptr || !item->has_comma || item->has_plus || item->has_at ||
         parts->comma != NOWHERE)
         return false;
-    address_typed_read(NULL, text->plain + parts->begin, item->begin - parts->begin, &address);
+    address_typed_read(nullptr, text->plain + parts->begin, item->begin - parts->begin, &address);
     if (address.separator != '\0')
         return false;
     if (key_of(aux, item) != KEY_UNKNOWN)
@@ -450,7 +450,7 @@ static bool is_second_address(const struct option_text *text, const struct name_
 static bool is_prefix(struct text_span text)
 {
     return text.size > 0 && text.at[text.size - 1] == ':' &&
-           address_find_coin(text.at, text.size) != NULL;
+           address_find_coin(text.at, text.size) != nullptr;
 }
 
 // Options begin at a '+' or at the first item that is an option. Worker names can contain the other
@@ -525,7 +525,7 @@ static void check_worker(struct parser *parser, struct text_span worker)
     bool has_sign = false;
     struct text_span prefix = {worker.at, cashaddr_prefix_size(worker.at, worker.size)};
     for (size_t i = is_prefix(prefix) ? prefix.size : 0; i < worker.size; i++)
-        has_sign |= worker.at[i] != '\0' && strchr("=:/#&|?", worker.at[i]) != NULL;
+        has_sign |= worker.at[i] != '\0' && strchr("=:/#&|?", worker.at[i]) != nullptr;
     if (option_guess_has_address(worker)) {
         if (has_sign)
             fail(parser, LOGIN_FIELDS_SECOND_ADDRESS);
@@ -599,7 +599,7 @@ void login_fields_parse(const struct line_value *user, const struct line_value *
     char joined[sizeof(name.typed)];
     struct parser parser = {.chain = chains.own, .aux = aux, .out = fields, .cut = cuts.user};
     option_text_read(user, &name);
-    option_text_read(password != NULL ? password : &absent, &text);
+    option_text_read(password != nullptr ? password : &absent, &text);
     struct text_span worker = read_user(&parser, &name, joined);
     bool has_cut_solo = parser.has_cut_solo;
     list_cut(&parser);

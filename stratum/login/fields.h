@@ -28,14 +28,14 @@ struct login_fields {
     struct miner_options options;   // without `aux`
     char aux[ADDRESS_SIZE_MAX + 1]; // the address on the auxiliary chain, "none", or ""
     bool has_mode;                  // solo or pool is asked for
-    const char *bad_team_in;        // "user name" or "password"; NULL if no team is invalid
+    const char *bad_team_in;        // "user name" or "password"; nullptr if no team is invalid
     enum login_fields_fault fault;  // the first fault found
     // Ignored options. Public pages show them, so bare words of the password and values of unknown
     // keys are left out.
     char ignored[MINER_OPTIONS_IGNORED_SIZE];
 };
 
-// `password` is NULL if the protocol has none. Where both fields set a difficulty, a team or a
+// `password` is nullptr if the protocol has none. Where both fields set a difficulty, a team or a
 // percentage, the password has priority.
 // If firmware may have truncated a field, the list of ignored options mentions it.
 // After a likely cut, a last option that could have been longer does not take effect.

@@ -18,13 +18,13 @@
 static const struct chain_params *aux_params(const struct channel *channel)
 {
     const struct aux_chain *chain = channel->session->engine->config.aux_chain;
-    return chain != NULL ? &chain->params : NULL;
+    return chain != nullptr ? &chain->params : nullptr;
 }
 
 static const char *aux_key(const struct channel *channel)
 {
     const struct aux_chain *chain = channel->session->engine->config.aux_chain;
-    return chain != NULL ? chain->password_key : NULL;
+    return chain != nullptr ? chain->password_key : nullptr;
 }
 
 static bool has_address(const struct channel *channel, const struct user_name *name,
@@ -75,7 +75,7 @@ static bool read_aux(const struct channel *channel, struct login *login, struct 
 {
     const struct chain_params *params = aux_params(channel);
     const char *text = login->fields.aux;
-    if (params == NULL || strcasecmp(text, "none") == 0)
+    if (params == nullptr || strcasecmp(text, "none") == 0)
         return true;
     if (text[0] == '\0' && channel->is_authorized) {
         login->payee.aux = channel->payee.aux;
@@ -85,7 +85,7 @@ static bool read_aux(const struct channel *channel, struct login *login, struct 
         error_set(why,
                   "none given; add +%s=ADDRESS to the %s, with an address that begins with "
                   "%s, or %s=none to give these coins up",
-                  aux_key(channel), channel->v2 == NULL ? "password" : "user name",
+                  aux_key(channel), channel->v2 == nullptr ? "password" : "user name",
                   params->address_beginnings, aux_key(channel));
         const struct stratum_events *events = &channel->session->engine->events;
         login->omits_aux = true;
@@ -113,7 +113,7 @@ static void add_ignored(struct channel *channel, const char *entries)
 {
     if (entries[0] == '\0')
         return;
-    if (channel->ignored_options == NULL)
+    if (channel->ignored_options == nullptr)
         channel->ignored_options = memory_new(MINER_OPTIONS_IGNORED_SIZE, 1);
     login_fields_add_ignored(channel->ignored_options, entries);
 }
@@ -125,18 +125,18 @@ const struct user_name *login_find_user(struct channel *channel, const struct li
     struct script payout;
     const struct user_name *user = &channel->user;
     if (!channel->is_authorized)
-        return NULL;
+        return nullptr;
     login_fields_parse_name(text, channel->session->engine->config.aux_chain, &fields);
     *other = fields.name;
     bool is_same_text = other->address_size == user->address_size &&
                         memcmp(other->text, user->text, user->address_size) == 0;
     if (!is_same_text && !has_address(channel, other, &payout))
-        return NULL;
+        return nullptr;
     if ((!is_same_text && !script_equal(&payout, &channel->payee.payout)) ||
         !is_own_aux(channel, fields.aux)) {
         // A proxy logs in once at most, so its shares must keep the owner's alert open.
         record(channel, &fields, OTHER_ADDRESS);
-        return NULL;
+        return nullptr;
     }
     if (fields.options.solo_percent > 0 && channel->solo_percent == 0)
         add_ignored(channel, "(solo of a further worker)");
@@ -148,7 +148,7 @@ static void report_ignored(struct channel *channel, const struct login_fields *f
 {
     struct log *log = channel->session->engine->env->log;
     const char *peer = channel->session->peer.text;
-    if (fields->bad_team_in != NULL)
+    if (fields->bad_team_in != nullptr)
         log_event(log, session_log_level(channel->session, LOG_INFO), "stratum",
                   "invalid team name ignored", LOG_TEXT("address", peer),
                   LOG_TEXT("user", channel->user.text), LOG_TEXT("where", fields->bad_team_in),
@@ -198,7 +198,7 @@ static void explain_fault(const struct channel *channel, enum login_fields_fault
     case LOGIN_FIELDS_SECOND_ADDRESS:
         error_set(message, "Invalid option: it has an address that would not be paid. Begin the "
                            "user name with the payout address");
-        if (aux_key(channel) != NULL)
+        if (aux_key(channel) != nullptr)
             error_append(message, ", write %s=ADDRESS once", aux_key(channel));
         error_append(message, ", and remove other addresses");
         break;
@@ -278,7 +278,7 @@ static void ignore_further(struct channel *channel, const struct miner_options *
     if (strcmp(wanted->team.name, channel->team.name) != 0)
         other.team = wanted->team;
     struct buffer out = buffer_init_fixed(text, sizeof(text) - 1);
-    miner_options_write(&other, NULL, &out);
+    miner_options_write(&other, nullptr, &out);
     text[out.size] = '\0';
     if (strcmp(text, "x") != 0)
         add_ignored(channel, text);
@@ -297,7 +297,7 @@ const char *login_add_worker(struct channel *channel, const struct login *login)
     add_ignored(channel, fields->ignored);
     ignore_further(channel, &fields->options);
     names_add(&channel->users, &fields->name, channel->session->engine->names_seed);
-    return NULL;
+    return nullptr;
 }
 
 void login_begin(struct channel *channel)

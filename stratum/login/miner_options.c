@@ -20,7 +20,7 @@ static void write_difficulty(const char *key, double difficulty, size_t begin, s
         return;
     for (int decimals = 0; decimals <= DECIMALS_MAX; decimals++) {
         snprintf(text, sizeof(text), "%.*f", decimals, difficulty);
-        if (strtod(text, NULL) == difficulty)
+        if (strtod(text, nullptr) == difficulty)
             break;
     }
     write_key(key, begin, out);
@@ -31,7 +31,7 @@ void miner_options_write(const struct miner_options *options, const struct aux_c
                          struct buffer *out)
 {
     size_t begin = out->size;
-    if (aux != NULL) {
+    if (aux != nullptr) {
         char address[ADDRESS_SIZE_MAX];
         bool has_address =
             options->aux.size > 0 && address_encode(&aux->params, &options->aux, address);

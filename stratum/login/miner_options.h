@@ -24,7 +24,7 @@ struct miner_options {
 
 // Appends the options that are set, as in "doge=ADDRESS,solo=20,team=reef,d=0.5,sd=8,md=2", or "x"
 // if there are none. With an auxiliary chain, a missing address is written as "doge=none"; `aux` is
-// NULL without one. The text is ASCII without blanks and quotes.
+// nullptr without one. The text is ASCII without blanks and quotes.
 void miner_options_write(const struct miner_options *options, const struct aux_chain *aux,
                          struct buffer *out);
 

@@ -13,9 +13,9 @@
 
 static bool is_one_of(struct text_span word, const char *const *words)
 {
-    while (*words != NULL && !option_text_is(word, *words))
+    while (*words != nullptr && !option_text_is(word, *words))
         words++;
-    return *words != NULL;
+    return *words != nullptr;
 }
 
 bool option_guess_has_solo(struct text_span text)
@@ -33,16 +33,16 @@ bool option_guess_has_solo(struct text_span text)
     }
     letters[size] = '\0';
     const char *solo = strstr(letters, "solo");
-    while (solo != NULL && strncmp(solo, "solomon", strlen("solomon")) == 0) // a first name
+    while (solo != nullptr && strncmp(solo, "solomon", strlen("solomon")) == 0) // a first name
         solo = strstr(solo + 1, "solo");
-    return solo != NULL || strstr(letters, CYRILLIC_SOLO) != NULL;
+    return solo != nullptr || strstr(letters, CYRILLIC_SOLO) != nullptr;
 }
 
 // This uses a list and not an edit distance, because "polo", "silo" and "oslo" are real words.
 bool option_guess_is_near_solo(struct text_span word)
 {
     static const char *const words[] = {"slo",  "sol",  "olo",  "sloo", "sool",  "soll", "so1o",
-                                        "soio", "soko", "solp", "splo", "party", NULL};
+                                        "soio", "soko", "solp", "splo", "party", nullptr};
     return is_one_of(word, words);
 }
 
@@ -72,7 +72,7 @@ bool option_guess_has_address(struct text_span text)
 
 bool option_guess_is_domain(struct text_span suffix)
 {
-    static const char *const domains[] = {"com", "net", "org", "edu", "info", "biz", NULL};
+    static const char *const domains[] = {"com", "net", "org", "edu", "info", "biz", nullptr};
     for (size_t begin = 1, end = 1; begin < suffix.size; begin = ++end) {
         while (end < suffix.size && suffix.at[end] != '.')
             end++;

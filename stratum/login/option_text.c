@@ -39,7 +39,7 @@ static size_t trim(char *text, size_t size)
         size -= used;
     while ((used = utf8_read(text + begin, size - begin, &code)) > 0 && utf8_is_blank(code))
         begin += used;
-    while (size - begin >= 2 && strchr("\"'`", text[begin]) != NULL &&
+    while (size - begin >= 2 && strchr("\"'`", text[begin]) != nullptr &&
            text[size - 1] == text[begin]) {
         begin++;
         size--;
@@ -125,11 +125,11 @@ static bool continues_number(const char *number, const char *at)
     return *at == '+' && size > 0 && number + size + 1 == at && (at[-1] == 'e' || at[-1] == 'E');
 }
 
-// Returns the end of the body that begins here, and sets *sign to its first '=' or ':', or NULL.
+// Returns the end of the body that begins here, and sets *sign to its first '=' or ':', or nullptr.
 static const char *scan_body(const char *body, const char **sign)
 {
     const char *at = body;
-    *sign = NULL;
+    *sign = nullptr;
     for (;; at++) {
         at += strcspn(at, "+,;@ .=:?");
         if (*at == '?') // the query of a URI has dots of its own
@@ -137,8 +137,8 @@ static const char *scan_body(const char *body, const char **sign)
         bool is_percent = *at == ' ' && is_digit(at[1]) && // "solo 20"
                           option_text_is((struct text_span){body, (size_t)(at - body)}, "solo");
         if (*at == '=' || *at == ':' || is_percent)
-            *sign = *sign == NULL ? at : *sign;
-        else if (!continues_number(*sign != NULL ? *sign + 1 : body, at))
+            *sign = *sign == nullptr ? at : *sign;
+        else if (!continues_number(*sign != nullptr ? *sign + 1 : body, at))
             return at;
     }
 }
@@ -154,7 +154,7 @@ bool option_text_next(const struct option_text *text, struct option_item *item)
     if (*at == '\0')
         return false;
     *item = (struct option_item){.begin = item->end};
-    for (; *at != '\0' && strchr("+,;@ ", *at) != NULL; at++) {
+    for (; *at != '\0' && strchr("+,;@ ", *at) != nullptr; at++) {
         item->has_plus |= *at == '+';
         item->has_comma |= *at == ',' || *at == ';';
         item->has_at = *at == '@' || (*at == ' ' && item->has_at);
@@ -163,10 +163,10 @@ bool option_text_next(const struct option_text *text, struct option_item *item)
     const char *end = body_end + strcspn(body_end, "+,;@ ");
     item->whole = between(at, end);
     item->body = between(at, body_end);
-    item->key = between(at, sign != NULL ? sign : body_end);
-    item->value = between(sign != NULL ? sign + 1 : body_end, body_end);
+    item->key = between(at, sign != nullptr ? sign : body_end);
+    item->value = between(sign != nullptr ? sign + 1 : body_end, body_end);
     item->suffix = between(body_end, end);
-    item->sign = sign != NULL ? *sign : '\0';
+    item->sign = sign != nullptr ? *sign : '\0';
     item->end = (size_t)(end - text->plain);
     return true;
 }

@@ -22,7 +22,7 @@ bool difficulty_is_sane(double difficulty)
 static bool is_name_character(char c)
 {
     return (c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') ||
-           (c != '\0' && strchr("._:~@=-", c) != NULL);
+           (c != '\0' && strchr("._:~@=-", c) != nullptr);
 }
 
 static void write_hex(const char *text, size_t size, struct buffer *out)
@@ -93,11 +93,11 @@ static void read_addresses(const char *raw, size_t size, struct login_chains cha
                            struct address_typed *address, char aux_address[ADDRESS_SIZE_MAX + 1])
 {
     struct address_typed first, second;
-    const struct chain_params *aux = chains.aux != NULL ? &chains.aux->params : NULL;
-    const char *comma = aux != NULL ? memchr(raw, ',', size) : NULL;
-    size_t first_size = comma != NULL ? (size_t)(comma - raw) : size;
+    const struct chain_params *aux = chains.aux != nullptr ? &chains.aux->params : nullptr;
+    const char *comma = aux != nullptr ? memchr(raw, ',', size) : nullptr;
+    size_t first_size = comma != nullptr ? (size_t)(comma - raw) : size;
     address_typed_read(chains.own, raw, first_size, address);
-    if (comma == NULL || address->separator != '\0') {
+    if (comma == nullptr || address->separator != '\0') {
         address_typed_read(chains.own, raw, size, address); // a comma of the worker name
         return;
     }
@@ -179,5 +179,5 @@ void names_add(struct names *names, const struct user_name *name, uint64_t seed)
 void names_clear(struct names *names)
 {
     free(names->slots);
-    *names = (struct names){.slots = NULL};
+    *names = (struct names){.slots = nullptr};
 }

@@ -23,8 +23,8 @@ struct user_name {
 };
 
 struct login_chains {
-    const struct chain_params *own; // NULL: the URI scheme of any coin is ignored
-    const struct aux_chain *aux;    // NULL: no merged mining
+    const struct chain_params *own; // nullptr: the URI scheme of any coin is ignored
+    const struct aux_chain *aux;    // nullptr: no merged mining
 };
 
 // Reads a name without options; "address/worker" becomes "address.worker". With an auxiliary chain,

@@ -48,7 +48,7 @@ static void answer_first(struct stratum *stratum, bool is_saved)
     struct answer_queue *answers = &stratum->answers;
     struct held_answer held = answers->items[ring_pop(&answers->order, answers->capacity)];
     struct channel *channel = engine_channel(stratum, held.channel);
-    if (channel == NULL)
+    if (channel == nullptr)
         return;
     channel->answers_held--;
     stratum->totals.answers_unsaved += is_saved ? 0 : 1;
@@ -106,7 +106,7 @@ void answers_release(struct stratum *stratum, uint64_t sequence)
     }
     if (answers->order.count == 0 && answers->capacity > ANSWERS_KEPT) {
         free(answers->items);
-        *answers = (struct answer_queue){.items = NULL};
+        *answers = (struct answer_queue){.items = nullptr};
     }
 }
 

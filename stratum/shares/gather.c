@@ -38,11 +38,11 @@ bool gather_add(struct channel *channel, const struct submit *submit)
     share->channel = channel;
     share->submit = *submit;
     submit->sent.job->refs++;
-    if (submit->user != NULL && submit->user != &channel->user) {
+    if (submit->user != nullptr && submit->user != &channel->user) {
         share->user = *submit->user;
         share->submit.user = &share->user;
     }
-    if (submit->solution.root != NULL) {
+    if (submit->solution.root != nullptr) {
         share->root = *submit->solution.root;
         share->submit.solution.root = &share->root;
     }
@@ -61,7 +61,7 @@ static void find_roots(struct gathered_share *shares, size_t shares_count)
     size_t count = 0;
     for (size_t i = 0; i < shares_count && count < ROOTS_MAX; i++) {
         const struct submit *submit = &shares[i].submit;
-        if (submit->solution.root != NULL || submit->sent.job->work != work)
+        if (submit->solution.root != nullptr || submit->sent.job->work != work)
             continue;
         job_coinbase_message(submit->sent.job, submit->solution.extranonce, &coinbases[count]);
         chosen[count++] = &shares[i];
@@ -81,7 +81,7 @@ static void check_some(struct stratum *stratum, struct gathered_share *shares, s
     struct hash256 hashes[ROOTS_MAX];
     for (size_t i = 0; i < count; i++) {
         struct submit *submit = &shares[i].submit;
-        if (submit->solution.root == NULL)
+        if (submit->solution.root == nullptr)
             find_roots(shares + i, shares_count - i);
         job_header(submit->sent.job, &submit->solution, submit->header);
         headers[i] = (struct roots_message){.middle = submit->header, .middle_size = HEADER_SIZE};
@@ -109,7 +109,7 @@ void gather_check(struct stratum *stratum)
 void gather_begin(struct stratum *stratum)
 {
     stratum->is_gathering = !stratum->algorithm->is_slow; // slow hashes run on worker threads
-    if (stratum->is_gathering && stratum->gathered == NULL)
+    if (stratum->is_gathering && stratum->gathered == nullptr)
         stratum->gathered = memory_new(1, sizeof(*stratum->gathered));
 }
 

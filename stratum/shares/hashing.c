@@ -88,8 +88,8 @@ bool hashing_request(struct channel *channel, const struct submit *submit)
     pending->session = channel->session->id;
     pending->channel = channel->id;
     pending->submit = *submit;
-    pending->is_user_known = submit->user != NULL;
-    if (submit->user != NULL)
+    pending->is_user_known = submit->user != nullptr;
+    if (submit->user != nullptr)
         pending->user = *submit->user;
     uint64_t token = (uint64_t)pending->serial << 32 | (index + 1);
     stratum->events.hash_wanted(stratum->events.context, token, submit->header);
@@ -100,7 +100,7 @@ void hashing_update_waiting(struct session *session)
 {
     struct waiting_list *list = &session->engine->hashing.waiting[session->peer.is_guest];
     struct unread_bytes *unread = session->unread;
-    if (unread == NULL)
+    if (unread == nullptr)
         return;
     if (unread->is_waiting)
         TAILQ_REMOVE(list, unread, waiting);
@@ -110,13 +110,13 @@ void hashing_update_waiting(struct session *session)
         TAILQ_INSERT_TAIL(list, unread, waiting);
 }
 
-// The next session that waits because the queue was full. NULL if none has room.
+// The next session that waits because the queue was full. nullptr if none has room.
 static struct session *next_waiting(const struct stratum *stratum)
 {
     const struct unread_bytes *first = TAILQ_FIRST(&stratum->hashing.waiting[false]);
-    if (first == NULL)
+    if (first == nullptr)
         first = TAILQ_FIRST(&stratum->hashing.waiting[true]);
-    return first != NULL && hashing_has_room(first->session) ? first->session : NULL;
+    return first != nullptr && hashing_has_room(first->session) ? first->session : nullptr;
 }
 
 // The queue has room again. Sessions without a pending hash come first, in turn, then the session
@@ -130,11 +130,11 @@ static void let_in(struct stratum *stratum, struct session *session, uint32_t co
         count_before == most || (count_before == guests_most && stratum->guests.count > 0);
     while (was_full && hashing->count < count_before) {
         struct session *next = next_waiting(stratum);
-        if (next == NULL)
+        if (next == nullptr)
             break;
         receive_unread(next);
     }
-    if (session != NULL && session->unread != NULL && session->state != SESSION_CLOSED)
+    if (session != nullptr && session->unread != nullptr && session->state != SESSION_CLOSED)
         receive_unread(session);
 }
 
@@ -153,10 +153,10 @@ void hashing_answer(struct stratum *stratum, uint64_t token, const struct hash25
     hashing->count--;
     struct channel *channel = engine_channel(stratum, pending.channel);
     struct session *session = engine_session(stratum, pending.session);
-    if (session != NULL)
+    if (session != nullptr)
         session->hashes_pending--;
     pending.submit.sent.job->work->feed->hashes_pending--;
-    pending.submit.user = pending.is_user_known ? &pending.user : NULL;
+    pending.submit.user = pending.is_user_known ? &pending.user : nullptr;
     submit_finish(stratum, channel, &pending.submit, hash);
     engine_release_job(stratum, pending.submit.sent.job);
     let_in(stratum, session, count_before);

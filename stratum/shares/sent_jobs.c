@@ -59,7 +59,7 @@ static void remove_prints(struct sent_jobs *jobs, const struct sent_job *item)
             (jobs->prints_count - first) * sizeof(*jobs->prints));
     if (jobs->prints_count == 0) {
         free(jobs->prints);
-        jobs->prints = NULL;
+        jobs->prints = nullptr;
         jobs->prints_capacity = 0;
     } else if (jobs->prints_capacity - jobs->prints_count > PRINTS_SPARE) {
         fit_prints(jobs);
@@ -100,7 +100,7 @@ struct sent_job *sent_jobs_find(struct sent_jobs *jobs, uint32_t id)
         if (jobs->items[i].id == id)
             return &jobs->items[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 void sent_jobs_prefetch(const struct sent_jobs *jobs, size_t index)

@@ -107,20 +107,20 @@ static void count_reject(struct channel *channel)
 static void count(struct stratum *stratum, struct channel *channel, const struct submit *submit,
                   struct stratum_checked_share *checked)
 {
-    if (checked->difficulty <= 0 && submit->sent.job != NULL)
+    if (checked->difficulty <= 0 && submit->sent.job != nullptr)
         checked->difficulty = submit->sent.difficulty;
     stratum->totals.shares[checked->verdict]++;
     stratum->totals.grains += checked->is_grain ? 1 : 0;
     stratum->totals.blocks += checked->is_block ? 1 : 0;
     checked->worker = "";
-    if (channel != NULL) {
-        const struct user_name *user = submit->user != NULL ? submit->user : &channel->user;
+    if (channel != nullptr) {
+        const struct user_name *user = submit->user != nullptr ? submit->user : &channel->user;
         checked->worker = user->text + user->worker_at;
         checked->ignored_options = channel->ignored_options;
         checked->split_percent = channel->split_percent;
         checked->solo_percent = channel_solo_percent(channel);
         checked->foreign_percent = channel_foreign_percent(channel);
-        checked->payout = channel->is_authorized ? &channel->payee.payout : NULL;
+        checked->payout = channel->is_authorized ? &channel->payee.payout : nullptr;
         checked->channel = channel->id;
         checked->is_guest = channel->session->peer.is_guest;
         checked->is_nearby = turned_away_is_nearby(&channel->session->peer);
@@ -128,12 +128,12 @@ static void count(struct stratum *stratum, struct channel *channel, const struct
         channel->grains += checked->is_grain ? 1 : 0;
         channel->blocks += checked->is_block ? 1 : 0;
         channel->aux_blocks += checked->is_aux_block ? 1 : 0;
-        if (channel->session->recorded != NULL)
+        if (channel->session->recorded != nullptr)
             recording_note_verdict(channel->session, submit, checked->verdict);
     }
     stratum->judged = channel;
     stratum->events.share_checked(stratum->events.context, checked);
-    stratum->judged = NULL;
+    stratum->judged = nullptr;
 }
 
 static void answer_rejected(struct channel *channel, const struct answer *answer,
@@ -157,7 +157,7 @@ static void reject_repeat(struct stratum *stratum, struct channel *channel,
     struct stratum_checked_share checked = {.verdict = submit->verdict};
     count(stratum, channel, submit, &checked);
     bool is_excused = meets_target && submit->verdict == STRATUM_DUPLICATE && checked.is_nearby;
-    if (channel != NULL)
+    if (channel != nullptr)
         answer_rejected(channel, &submit->answer, submit->verdict, is_excused);
 }
 
@@ -187,8 +187,8 @@ static void describe_share(const struct channel *channel, const struct submit *s
                            const struct hash256 *hash, struct stratum_share *share)
 {
     const struct job *job = submit->sent.job;
-    share->channel = channel != NULL ? channel->id : (struct channel_id){};
-    share->user = channel != NULL && submit->user != NULL ? submit->user->text : "";
+    share->channel = channel != nullptr ? channel->id : (struct channel_id){};
+    share->user = channel != nullptr && submit->user != nullptr ? submit->user->text : "";
     share->owner = job->work->owner;
     share->payee = &job->payee;
     share->commitment = &job->commitment;
@@ -221,7 +221,7 @@ static double difficulty_met(const struct stratum *stratum, const struct channel
     double best = 0;
     if (meets(stratum, sent, hash, reached))
         return sent->difficulty;
-    for (size_t i = 0; channel != NULL && i < channel->jobs.count; i++) {
+    for (size_t i = 0; channel != nullptr && i < channel->jobs.count; i++) {
         const struct sent_job *other = &channel->jobs.items[i];
         if (other->difficulty > best && meets(stratum, other, hash, reached))
             best = other->difficulty;
@@ -239,7 +239,7 @@ static void accept_work(struct stratum *stratum, struct channel *channel,
         rate_add(&stratum->foreign_rate, hashes, stratum->now.mono);
     else if (!sent->job->commitment.is_solo)
         rate_add(&stratum->pool_rate, hashes, stratum->now.mono);
-    if (channel == NULL)
+    if (channel == nullptr)
         return;
     rate_add(&channel->rate, hashes, stratum->now.mono);
     if (channel->work_accepted <= 0)
@@ -287,7 +287,7 @@ static bool is_aux_block(const struct job *job, const struct hash256 *hash)
 static bool has_forbidden_bits(const struct channel *channel, const struct submit *submit)
 {
     uint32_t rolled = submit->solution.version ^ submit->sent.job->work->version;
-    return submit->verdict == STRATUM_VERSION_INVALID && channel != NULL &&
+    return submit->verdict == STRATUM_VERSION_INVALID && channel != nullptr &&
            (rolled & ~channel->session->version_mask) == 0;
 }
 
@@ -337,7 +337,7 @@ void submit_finish(struct stratum *stratum, struct channel *channel, struct subm
     }
     if (share.verdict == STRATUM_ACCEPTED && difficulty <= 0)
         share.verdict = STRATUM_LOW_DIFFICULTY;
-    else if (share.verdict == STRATUM_ACCEPTED && submit->user == NULL)
+    else if (share.verdict == STRATUM_ACCEPTED && submit->user == nullptr)
         share.verdict = STRATUM_UNAUTHORIZED;
     uint64_t sequence = 0;
     bool is_good = share.verdict == STRATUM_ACCEPTED;
@@ -354,7 +354,7 @@ void submit_finish(struct stratum *stratum, struct channel *channel, struct subm
         .is_own = job->work->feed == stratum->own,
         .is_block = share.is_block,
         .is_aux_block = share.is_aux_block,
-        .share = is_good ? &share : NULL,
+        .share = is_good ? &share : nullptr,
     };
     checked.is_grain = share.is_grain && is_good && is_kept && checked.is_own;
     count(stratum, channel, submit, &checked);
@@ -362,17 +362,17 @@ void submit_finish(struct stratum *stratum, struct channel *channel, struct subm
         accept_work(stratum, channel, &submit->sent, &checked, share.is_grain);
     enum screening_share seen =
         difficulty > 0 ? SCREENING_VALID : classify_miss(stratum, &submit->sent, hash);
-    if (channel != NULL && is_good) {
+    if (channel != nullptr && is_good) {
         submit->answer.difficulty = difficulty;
         answer_accepted(channel, submit, is_kept ? sequence : 0);
-    } else if (channel != NULL) {
+    } else if (channel != nullptr) {
         answer_rejected(channel, &submit->answer, share.verdict,
                         is_forbidden ||
                             (seen == SCREENING_SPOILED && screening_excuses(channel, job)));
         if (share.verdict == STRATUM_BUSY)
             replace_full_job(channel, submit->sent.id);
     }
-    if (channel != NULL)
+    if (channel != nullptr)
         screening_note_share(channel, &submit->sent, seen);
 }
 
@@ -392,7 +392,7 @@ static void note_share(struct channel *channel, struct sent_job *kept, struct su
 void submit_hashed(struct channel *channel, struct submit *submit, const struct hash256 *hash)
 {
     struct sent_job *kept = sent_jobs_find(&channel->jobs, submit->sent.id);
-    if (kept == NULL) { // an earlier share has led to a new job, which has replaced it
+    if (kept == nullptr) { // an earlier share has led to a new job, which has replaced it
         submit_reject(channel, submit, STRATUM_JOB_UNKNOWN);
         return;
     }
@@ -401,7 +401,7 @@ void submit_hashed(struct channel *channel, struct submit *submit, const struct 
         !is_aux_block(kept->job, hash))
         return;
     note_share(channel, kept, submit);
-    submit_finish(channel->session->engine, channel->is_closed ? NULL : channel, submit, hash);
+    submit_finish(channel->session->engine, channel->is_closed ? nullptr : channel, submit, hash);
 }
 
 // Each share is hashed, because a refused one may be a block. That includes a duplicate: its print

@@ -7,10 +7,11 @@
 #include "stratum/shares/answers.h"
 
 struct submit {
-    struct sent_job sent; // a copy; its job is NULL if unknown, and held from submit_share on
+    struct sent_job sent; // a copy; its job is nullptr if unknown, and held from submit_share on
     struct job_solution solution;
     uint8_t header[HEADER_SIZE];
-    const struct user_name *user; // user name of the share; NULL if the channel does not accept it
+    const struct user_name
+        *user; // user name of the share; nullptr if the channel does not accept it
     enum stratum_verdict verdict; // result of the checks that need no hash
     bool is_repeated;             // an earlier share had the same print
     bool is_block;                // of either chain; known with the hash
@@ -27,8 +28,8 @@ bool gather_add(struct channel *channel, const struct submit *submit);
 void gather_check(struct stratum *stratum);
 // Checks and answers a share whose header and hash are known. The caller holds its job.
 void submit_hashed(struct channel *channel, struct submit *submit, const struct hash256 *hash);
-// The last step, when the hash is known: reports a block or grain, then answers. channel is NULL if
-// it has closed meanwhile.
+// The last step, when the hash is known: reports a block or grain, then answers. channel is nullptr
+// if it has closed meanwhile.
 void submit_finish(struct stratum *stratum, struct channel *channel, struct submit *submit,
                    const struct hash256 *hash);
 // Answers a submit that cannot be a share.

@@ -243,7 +243,7 @@ bool line_parse(const char *text, size_t size, struct line *line)
 struct line_cursor line_enter(const struct line_value *container)
 {
     if (container->kind != LINE_ARRAY && container->kind != LINE_OBJECT)
-        return (struct line_cursor){.at = NULL, .end = NULL};
+        return (struct line_cursor){.at = nullptr, .end = nullptr};
     return (struct line_cursor){.at = container->text + 1,
                                 .end = container->text + container->size - 1,
                                 .is_object = container->kind == LINE_OBJECT};
@@ -320,7 +320,7 @@ bool line_to_text(const struct line_value *value, char *out, size_t capacity, si
         }
     }
     out[written] = '\0';
-    if (size != NULL)
+    if (size != nullptr)
         *size = written;
     return true;
 }

@@ -70,8 +70,8 @@ bool line_to_hex_u32(const struct line_value *value, uint32_t *out);
 // Exactly 2 * size hex digits in quotes.
 bool line_to_hex(const struct line_value *value, uint8_t *out, size_t size);
 // Copies a string as UTF-8 with escapes resolved and a terminating zero; truncates it to capacity -
-// 1 bytes. Invalid UTF-8 is copied unchanged, a zero byte as '?'. *size (may be NULL) receives the
-// length without the zero. Returns false if the value is not a string.
+// 1 bytes. Invalid UTF-8 is copied unchanged, a zero byte as '?'. *size (may be nullptr) receives
+// the length without the zero. Returns false if the value is not a string.
 bool line_to_text(const struct line_value *value, char *out, size_t capacity, size_t *size);
 
 #endif

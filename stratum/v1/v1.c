@@ -71,14 +71,14 @@ static void reply_extranonce(struct buffer *out, struct extranonce_parts parts,
 {
     uint8_t bytes[COINBASE_EXTRANONCE_SIZE];
     char hex[2 * EXTRANONCE_NUMBER_SIZE + 1];
-    extranonce_write(parts, number, NULL, bytes);
+    extranonce_write(parts, number, nullptr, bytes);
     write_format(out, "\"%s\",%d", hex_encode(bytes, parts.fixed, hex), parts.rolled);
 }
 
 static const struct sent_job *find_job(struct channel *channel, const struct line_value *text)
 {
     uint32_t id;
-    return line_to_hex_u32(text, &id) ? sent_jobs_find(&channel->jobs, id) : NULL;
+    return line_to_hex_u32(text, &id) ? sent_jobs_find(&channel->jobs, id) : nullptr;
 }
 
 static bool meets_target(const struct submit *submit, uint32_t version)
@@ -161,7 +161,7 @@ static enum stratum_verdict submit_parse(struct channel *channel, const struct l
                          memcmp(params[0].text, user->text, user->size) == 0;
     submit->user = is_first_name ? user : login_find_user(channel, &params[0], other);
     const struct sent_job *sent = find_job(channel, &params[1]);
-    if (sent == NULL)
+    if (sent == nullptr)
         return channel->is_authorized ? STRATUM_JOB_UNKNOWN : STRATUM_UNAUTHORIZED;
     submit->sent = *sent;
     uint8_t rolled[EXTRANONCE2_SIZE];
@@ -275,12 +275,12 @@ static void write_refused(struct channel *channel, const struct request_id *id, 
 {
     struct session *session = channel->session;
     enum miner_failover failover = session->kind->failover;
-    if (id == NULL && session->withheld != NULL)
+    if (id == nullptr && session->withheld != nullptr)
         id = &session->withheld->login;
-    if (failover == MINER_FAILS_WITHOUT_JSON && session->withheld != NULL) {
+    if (failover == MINER_FAILS_WITHOUT_JSON && session->withheld != nullptr) {
         write_format(session_out(session), "%s\n", reason);
     } else {
-        if (id != NULL && failover != MINER_FAILS_ON_CLOSE)
+        if (id != nullptr && failover != MINER_FAILS_ON_CLOSE)
             reply_error(session_out(session), id, "false", REPLY_UNAUTHORIZED, reason);
         write_message(session, reason);
     }
@@ -311,7 +311,7 @@ static struct line_value first_argument(const struct line *line)
         return line->params[0];
     const char *open = memchr(line->method.text, '(', line->method.size);
     const char *end = line->method.text + line->method.size;
-    if (open == NULL || end[-1] != ')')
+    if (open == nullptr || end[-1] != ')')
         return (struct line_value){.kind = LINE_ABSENT};
     return (struct line_value){
         .kind = LINE_TEXT, .text = open + 1, .size = (uint32_t)(end - 1 - (open + 1))};
@@ -363,7 +363,7 @@ static void method_subscribe(struct session *session, const struct line *line)
     if (session->kind->awaits_difficulty && !channel->is_authorized)
         write_difficulty(session, session_out(session),
                          fmax(session->engine->config.difficulty_start, assign_minimum(channel)));
-    if (channel->is_authorized && !channel->is_mining && device_check(channel, NULL))
+    if (channel->is_authorized && !channel->is_mining && device_check(channel, nullptr))
         assign_begin(channel);
 }
 
@@ -377,7 +377,7 @@ static void method_authorize(struct session *session, const struct line *line)
     const struct line_value *password = line->params_count > 1 ? &line->params[1] : &absent;
     if (!login_read(channel, name, password, &login, &message)) {
         if (session->is_failing_over)
-            write_refused(channel, &line->id, message.text, NULL);
+            write_refused(channel, &line->id, message.text, nullptr);
         else
             reply_error(session_out(session), &line->id, "false", REPLY_UNAUTHORIZED, message.text);
         if (!channel->is_mining) // Otherwise its first worker may still wait for a job.
@@ -391,13 +391,13 @@ static void method_authorize(struct session *session, const struct line *line)
         login_begin(channel);
     } else {
         const char *refusal = login_add_worker(channel, &login);
-        if (refusal == NULL)
+        if (refusal == nullptr)
             reply_result(session_out(session), &line->id, "true");
         else
             reply_error(session_out(session), &line->id, "false", REPLY_UNAUTHORIZED, refusal);
     }
     // The logins of a large proxy must not overflow the buffer.
-    if (session->withheld != NULL &&
+    if (session->withheld != nullptr &&
         session->withheld->answers.size > session->engine->send_max / 2)
         failover_release(session);
 }
@@ -581,12 +581,12 @@ static const struct {
 static method_handler *method_find(const struct line_value *name)
 {
     const char *open = memchr(name->text, '(', name->size);
-    size_t size = open != NULL ? (size_t)(open - name->text) : name->size;
+    size_t size = open != nullptr ? (size_t)(open - name->text) : name->size;
     for (size_t i = 0; i < sizeof(methods) / sizeof(methods[0]); i++) {
         if (strlen(methods[i].name) == size && memcmp(methods[i].name, name->text, size) == 0)
             return methods[i].handler;
     }
-    return NULL;
+    return nullptr;
 }
 
 bool v1_is_submit(const struct line_value *method)
@@ -596,7 +596,7 @@ bool v1_is_submit(const struct line_value *method)
 
 bool v1_may_have_password(const struct line_value *method)
 {
-    return method_find(method) == NULL || method_find(method) == method_authorize;
+    return method_find(method) == nullptr || method_find(method) == method_authorize;
 }
 
 void v1_receive(struct session *session, const struct line *line)
@@ -612,7 +612,7 @@ void v1_receive(struct session *session, const struct line *line)
     // still checked, because one can be a block.
     if (session->is_failing_over && handler != method_submit)
         return;
-    if (handler != NULL) {
+    if (handler != nullptr) {
         handler(session, line);
         return;
     }

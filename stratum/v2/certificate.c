@@ -112,7 +112,7 @@ enum v2_certificate_result v2_certificate_check(const struct v2_certificate *cer
         seconds - TOLERANCE_S > certificate->valid_until)
         return V2_CERTIFICATE_WRONG_TIME;
     struct hash256 hash = hash_to_sign(certificate, key);
-    if (authority != NULL && !curve_verify(authority, &hash, certificate->signature))
+    if (authority != nullptr && !curve_verify(authority, &hash, certificate->signature))
         return V2_CERTIFICATE_WRONG_SIGNATURE;
     return V2_CERTIFICATE_OK;
 }

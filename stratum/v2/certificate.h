@@ -56,8 +56,8 @@ struct v2_certificate_age {
 struct v2_certificate_age v2_certificate_age(const struct v2_certificate *certificate,
                                              struct wall_time now);
 
-// For clients. Clocks may differ by ten seconds. `authority` is NULL if the user has set none; then
-// the signature is not checked, and any server can impersonate the real one.
+// For clients. Clocks may differ by ten seconds. `authority` is nullptr if the user has set none;
+// then the signature is not checked, and any server can impersonate the real one.
 enum v2_certificate_result v2_certificate_check(const struct v2_certificate *certificate,
                                                 const struct curve_x *key,
                                                 const struct curve_x *authority,

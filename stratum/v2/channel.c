@@ -14,7 +14,8 @@
 static struct channel *find(const struct session *session, const uint64_t *keys, uint64_t key)
 {
     size_t place = engine_find_place(keys, 0, session->channels_count, key);
-    return place < session->channels_count && keys[place] == key ? session->channels[place] : NULL;
+    return place < session->channels_count && keys[place] == key ? session->channels[place]
+                                                                 : nullptr;
 }
 
 // Channels are numbered from 1. Until one of them closes, the index is simply number - 1.
@@ -28,7 +29,7 @@ struct channel *v2_channel_find(const struct session *session, uint32_t number)
 
 struct channel *v2_channel_find_id(const struct session *session, struct channel_id id)
 {
-    return session->v2 != NULL ? find(session, session->v2->ids, id.number) : NULL;
+    return session->v2 != nullptr ? find(session, session->v2->ids, id.number) : nullptr;
 }
 
 // The first channel was admitted with the connection.
@@ -96,7 +97,7 @@ void v2_channel_write_error(struct session *session, uint32_t request, const cha
     v2_session_write(session, &error);
 }
 
-// Returns the code of an error, or NULL. Limits are reported, because a proxy can leave the pool
+// Returns the code of an error, or nullptr. Limits are reported, because a proxy can leave the pool
 // with all its miners when one channel is refused.
 static const char *check_request(const struct session *session, const struct v2_message *message)
 {
@@ -112,7 +113,7 @@ static const char *check_request(const struct session *session, const struct v2_
         device_report(&session->channel, "Extranonce too long: ask for at most 8 bytes");
         return V2_EXTRANONCE_TOO_LARGE;
     }
-    return may_add(session) ? NULL : "too-many-channels";
+    return may_add(session) ? nullptr : "too-many-channels";
 }
 
 // Allocated together.
@@ -162,8 +163,8 @@ static bool shows_reason(const struct chain_params *chain, const struct login *l
 {
     const struct user_name *user = &login->fields.name;
     const struct chain_params *coin = address_find_coin(user->text, user->address_size);
-    return login->payee.payout.size > 0 ||
-           (coin != NULL && (coin->cashaddr_prefix != NULL || chain->cashaddr_prefix != NULL));
+    return login->payee.payout.size > 0 || (coin != nullptr && (coin->cashaddr_prefix != nullptr ||
+                                                                chain->cashaddr_prefix != nullptr));
 }
 
 // There is no password: its options can follow the name, as in "ADDRESS.rig1+md=5000,team=red".
@@ -176,7 +177,7 @@ static bool log_in(struct channel *channel, const struct v2_open_channel *open)
                               .size = (uint32_t)identity->size};
     struct login login;
     struct error reason;
-    if (!login_read(channel, &name, NULL, &login, &reason)) {
+    if (!login_read(channel, &name, nullptr, &login, &reason)) {
         bool is_shown = shows_reason(stratum->config.chain, &login);
         reason.text[UINT8_MAX] = '\0';
         v2_channel_write_error(channel->session, open->request_id,
@@ -192,7 +193,7 @@ static bool log_in(struct channel *channel, const struct v2_open_channel *open)
 void v2_channel_open(struct session *session, const struct v2_message *message)
 {
     const char *error = check_request(session, message);
-    if (error != NULL) {
+    if (error != nullptr) {
         v2_channel_write_error(session, message->open_channel.request_id, error);
         return;
     }
@@ -215,11 +216,11 @@ void v2_channel_update(struct session *session, const struct v2_message *message
     const struct stratum *stratum = session->engine;
     struct channel *channel = v2_channel_find(session, update->channel_id);
     double difficulty = target_to_difficulty(&update->maximum_target, stratum->algorithm);
-    const char *error = channel == NULL                   ? "invalid-channel-id"
+    const char *error = channel == nullptr                ? "invalid-channel-id"
                         : update->nominal_hash_rate < 0   ? "invalid-nominal-hashrate"
                         : !difficulty_is_sane(difficulty) ? "max-target-out-of-range"
-                                                          : NULL;
-    if (error != NULL) {
+                                                          : nullptr;
+    if (error != nullptr) {
         struct v2_message answer = {
             .type = V2_UPDATE_CHANNEL_ERROR,
             .channel_reason = {.channel_id = update->channel_id, .reason_code = v2_text(error)}};
@@ -253,7 +254,7 @@ static struct channel *find_member(const struct session *session, uint32_t group
         if (session->channels[i]->v2->group_id == group && !session->channels[i]->v2->is_opening)
             return session->channels[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 // The message can name a group.
@@ -262,9 +263,9 @@ void v2_channel_close(struct session *session, const struct v2_message *message)
     uint32_t number = message->channel_reason.channel_id;
     v2_share_acknowledge(session->engine);
     struct channel *channel = v2_channel_find(session, number);
-    if (channel != NULL && !channel->is_closed)
+    if (channel != nullptr && !channel->is_closed)
         remove_channel(channel, STRATUM_CLOSE_DISCONNECTED);
-    while (session->state != SESSION_CLOSED && (channel = find_member(session, number)) != NULL)
+    while (session->state != SESSION_CLOSED && (channel = find_member(session, number)) != nullptr)
         remove_channel(channel, STRATUM_CLOSE_DISCONNECTED);
 }
 

@@ -30,6 +30,6 @@ enum v2_detected v2_detect(const void *bytes, size_t size)
         if (!is_text(at[i]))
             return V2_DETECTED_V2;
     }
-    bool is_line = memchr(bytes, '\n', sample) != NULL;
+    bool is_line = memchr(bytes, '\n', sample) != nullptr;
     return is_line || sample == TEXT_SIZE ? V2_DETECTED_TEXT : V2_DETECTED_NOTHING;
 }

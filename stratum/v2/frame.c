@@ -60,8 +60,8 @@ static void seal(struct v2_frame_cipher *cipher, const uint8_t *plain, size_t si
     out->size += size + V2_NOISE_MAC_SIZE;
     make_nonce(cipher->count++, nonce);
     if (size > SHORT_MAX) {
-        crypto_aead_chacha20poly1305_ietf_encrypt(sealed, NULL, plain, size, NULL, 0, NULL, nonce,
-                                                  cipher->key);
+        crypto_aead_chacha20poly1305_ietf_encrypt(sealed, nullptr, plain, size, nullptr, 0, nullptr,
+                                                  nonce, cipher->key);
         return;
     }
     crypto_stream_chacha20_ietf(stream, sizeof stream, nonce, cipher->key);
@@ -77,9 +77,9 @@ static bool open_sealed(struct v2_frame_cipher *cipher, const uint8_t *sealed, s
     uint8_t nonce[12], stream[STREAM_SIZE], mac[V2_NOISE_MAC_SIZE];
     make_nonce(cipher->count++, nonce);
     if (size > SHORT_MAX)
-        return crypto_aead_chacha20poly1305_ietf_decrypt(plain, NULL, NULL, sealed,
-                                                         size + V2_NOISE_MAC_SIZE, NULL, 0, nonce,
-                                                         cipher->key) == 0;
+        return crypto_aead_chacha20poly1305_ietf_decrypt(plain, nullptr, nullptr, sealed,
+                                                         size + V2_NOISE_MAC_SIZE, nullptr, 0,
+                                                         nonce, cipher->key) == 0;
     crypto_stream_chacha20_ietf(stream, sizeof stream, nonce, cipher->key);
     make_mac(sealed, size, stream, mac);
     bool is_valid = crypto_verify_16(mac, sealed + size) == 0;

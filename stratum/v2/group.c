@@ -35,12 +35,12 @@ void v2_group_join(struct channel *channel)
         return;
     }
     struct v2_group *group = LIST_FIRST(&session->groups);
-    while (group != NULL && !belongs_with(channel, group->members[0]))
+    while (group != nullptr && !belongs_with(channel, group->members[0]))
         group = LIST_NEXT(group, link);
     if (v2->group_id == 0)
         v2->group_id =
-            group != NULL ? group->members[0]->v2->group_id : GROUP_STANDARD + v2->number;
-    if (group == NULL) {
+            group != nullptr ? group->members[0]->v2->group_id : GROUP_STANDARD + v2->number;
+    if (group == nullptr) {
         group = memory_new(1, sizeof(*group));
         LIST_INSERT_HEAD(&session->groups, group, link);
     }
@@ -53,12 +53,12 @@ void v2_group_join(struct channel *channel)
 void v2_group_leave(struct channel *channel)
 {
     struct v2_group *group = channel->v2->group;
-    if (group == NULL)
+    if (group == nullptr)
         return;
     struct channel *last = group->members[--group->count];
     last->v2->member_index = channel->v2->member_index;
     group->members[last->v2->member_index] = last;
-    channel->v2->group = NULL;
+    channel->v2->group = nullptr;
     if (group->count > 0)
         return;
     LIST_REMOVE(group, link);
@@ -93,14 +93,14 @@ static bool has_other_apart(const struct channel *channel)
 bool v2_group_can_share(const struct channel *channel)
 {
     const struct v2_group *group = channel->v2->group;
-    return group != NULL && group->count > 1 && !is_apart(channel, channel->feed) &&
+    return group != nullptr && group->count > 1 && !is_apart(channel, channel->feed) &&
            !has_other_apart(channel);
 }
 
 void v2_group_raise(const struct channel *channel, struct stratum_job_request *request)
 {
     const struct v2_group *group = channel->v2->group;
-    if (group == NULL || has_other_apart(channel))
+    if (group == nullptr || has_other_apart(channel))
         return;
     for (size_t i = 0; i < group->count; i++) {
         request->hashrate = fmax(request->hashrate, channel_hashrate(group->members[i]));

@@ -45,7 +45,7 @@ static void write_opened(struct channel *channel, const struct sent_job *sent)
     uint8_t prefix[COINBASE_EXTRANONCE_SIZE];
     size_t rolled = channel->is_standard ? 0 : channel->extranonce.rolled;
     size_t total = (size_t)channel->extranonce.fixed + channel->extranonce.rolled;
-    extranonce_write(channel->extranonce, channel->number, NULL, prefix);
+    extranonce_write(channel->extranonce, channel->number, nullptr, prefix);
     channel->v2->target = sent_target(channel, sent);
     v2_group_join(channel);
     struct v2_message success = {
@@ -232,7 +232,8 @@ static void write_job(struct channel *channel, struct sent_job *sent, bool)
 {
     struct v2_channel *v2 = channel->v2;
     // Another difficulty within a block concerns one channel only.
-    bool is_for_all = v2->group != NULL && (!can_follow(v2, sent) || has_target(channel, sent)) &&
+    bool is_for_all = v2->group != nullptr &&
+                      (!can_follow(v2, sent) || has_target(channel, sent)) &&
                       v2_group_can_share(channel);
     if (is_for_all)
         choose_group_time(channel, sent);
@@ -264,7 +265,7 @@ static bool has_changed_extranonce(struct channel *channel)
 static void write_refused(struct channel *channel, const struct request_id *id, const char *,
                           const char *code)
 {
-    if (id != NULL)
+    if (id != nullptr)
         v2_channel_write_error(channel->session, v2_request_number(id), code);
     else
         v2_channel_refuse(channel, code);
@@ -301,7 +302,7 @@ static bool find_worker(const struct v2_bytes *fields, struct v2_bytes *name)
 {
     struct reader reader = reader_init(fields->data, fields->size);
     const uint8_t *head;
-    while ((head = read_view(&reader, TLV_HEAD_SIZE)) != NULL) {
+    while ((head = read_view(&reader, TLV_HEAD_SIZE)) != nullptr) {
         bool is_little = head[0] != 0;
         name->size = is_little ? head[3] | (size_t)head[4] << 8 : head[4] | (size_t)head[3] << 8;
         name->data = read_view(&reader, name->size);
@@ -326,8 +327,8 @@ static const struct user_name *find_user(struct channel *channel, const struct v
     write_bytes(&identity, worker.data, worker.size);
     struct line_value value = {.kind = LINE_TEXT, .text = text, .size = (uint32_t)identity.size};
     const struct user_name *found =
-        identity.failed ? NULL : login_find_user(channel, &value, other);
-    return found != NULL ? found : user;
+        identity.failed ? nullptr : login_find_user(channel, &value, other);
+    return found != nullptr ? found : user;
 }
 
 static enum stratum_verdict read_share(struct channel *channel, const struct v2_message *message,
@@ -338,11 +339,11 @@ static enum stratum_verdict read_share(struct channel *channel, const struct v2_
     bool is_standard = message->type == V2_SUBMIT_STANDARD;
     size_t rolled = channel->is_standard ? 0 : channel->extranonce.rolled;
     const struct sent_job *sent = sent_jobs_find(&channel->jobs, share->job_id);
-    if (sent != NULL)
+    if (sent != nullptr)
         submit->sent = *sent;
     if (is_standard != channel->is_standard || share->extranonce.size != rolled)
         return STRATUM_MALFORMED;
-    if (sent == NULL)
+    if (sent == nullptr)
         return STRATUM_JOB_UNKNOWN;
     solution->time = share->ntime;
     solution->nonce = share->nonce;
@@ -350,7 +351,7 @@ static enum stratum_verdict read_share(struct channel *channel, const struct v2_
     if (is_standard) {
         const struct v2_channel *v2 = channel->v2;
         job_complete_extranonce(sent, channel->number, solution->extranonce);
-        solution->root = v2->has_root && v2->root_job == sent->id ? &v2->root : NULL;
+        solution->root = v2->has_root && v2->root_job == sent->id ? &v2->root : nullptr;
     } else {
         extranonce_write(submit->sent.extranonce, channel->number, share->extranonce.data,
                          solution->extranonce);
@@ -364,7 +365,7 @@ void v2_share_submit(struct session *session, const struct v2_message *message)
     const struct v2_submit *share = &message->submit;
     struct channel *channel = v2_channel_find(session, share->channel_id);
     struct user_name other;
-    if (channel == NULL) {
+    if (channel == nullptr) {
         gather_check(session->engine); // Earlier shares are answered first.
         if (session->state != SESSION_CLOSED)
             write_share_error(session, share->channel_id, share->sequence_number,
@@ -400,7 +401,7 @@ static void write_accepted(struct channel *channel, const struct request_id *id,
 
 void v2_share_acknowledge(struct stratum *stratum)
 {
-    while (stratum->acknowledged != NULL) {
+    while (stratum->acknowledged != nullptr) {
         struct channel *channel = stratum->acknowledged;
         struct v2_channel *v2 = channel->v2;
         double whole = floor(v2->difficulty);

@@ -182,7 +182,7 @@ static const struct message_row *find_row(unsigned type)
         if (rows[i].type == type)
             return &rows[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 // -1 for values that are no hashrate.
@@ -343,7 +343,7 @@ static void write_field(struct buffer *buffer, enum kind kind, const void *at)
 enum v2_message_result v2_message_decode(const struct v2_frame *frame, struct v2_message *message)
 {
     const struct message_row *row = find_row((unsigned)frame->extension << 8 | frame->type);
-    if (row == NULL)
+    if (row == nullptr)
         return V2_MESSAGE_UNKNOWN;
     struct reader reader = reader_init(frame->payload, frame->size);
     memset(message, 0, sizeof *message);
@@ -359,7 +359,7 @@ bool v2_message_encode(const struct v2_message *message, struct buffer *payload,
                        struct v2_frame *frame)
 {
     const struct message_row *row = find_row(message->type);
-    assert(row != NULL);
+    assert(row != nullptr);
     buffer_reset(payload);
     for (const struct message_field *field = row->fields; field->kind != NONE; field++)
         write_field(payload, field->kind, (const char *)message + field->offset);
@@ -409,7 +409,7 @@ void v2_message_describe(const struct v2_message *message, struct buffer *out)
     json_write_text(&writer, "message", row->name);
     for (const struct message_field *field = row->fields; field->kind != NONE; field++) {
         const char *dot = strchr(field->member, '.');
-        describe_field(&writer, dot != NULL ? dot + 1 : "channel_id", field->kind,
+        describe_field(&writer, dot != nullptr ? dot + 1 : "channel_id", field->kind,
                        (const char *)message + field->offset);
     }
     if (message->remainder.size > 0)

@@ -70,15 +70,16 @@ static const uint8_t nonce[crypto_aead_chacha20poly1305_IETF_NPUBBYTES] = {};
 
 static void seal(struct symmetric *state, const void *plain, size_t size, uint8_t *out)
 {
-    crypto_aead_chacha20poly1305_ietf_encrypt(out, NULL, plain, size, state->h.bytes,
-                                              sizeof state->h.bytes, NULL, nonce, state->k);
+    crypto_aead_chacha20poly1305_ietf_encrypt(out, nullptr, plain, size, state->h.bytes,
+                                              sizeof state->h.bytes, nullptr, nonce, state->k);
     mix_hash(state, out, size + V2_NOISE_MAC_SIZE);
 }
 
 static bool open_sealed(struct symmetric *state, const uint8_t *sealed, size_t size, uint8_t *plain)
 {
-    if (crypto_aead_chacha20poly1305_ietf_decrypt(plain, NULL, NULL, sealed, size, state->h.bytes,
-                                                  sizeof state->h.bytes, nonce, state->k) != 0)
+    if (crypto_aead_chacha20poly1305_ietf_decrypt(plain, nullptr, nullptr, sealed, size,
+                                                  state->h.bytes, sizeof state->h.bytes, nonce,
+                                                  state->k) != 0)
         return false;
     mix_hash(state, sealed, size);
     return true;

@@ -32,7 +32,7 @@ void v2_session_begin(struct session *session, const struct v2_noise_keys *keys)
 
 void v2_session_free(struct v2_session *v2)
 {
-    if (v2 == NULL)
+    if (v2 == nullptr)
         return;
     v2_frame_reader_clear(&v2->reader);
     v2_frame_cipher_clear(&v2->cipher);
@@ -49,7 +49,7 @@ void v2_session_write(struct session *session, const struct v2_message *message)
     if (!v2_message_encode(message, &session->engine->payload, &frame) ||
         !v2_frame_seal(&session->v2->cipher, &frame, out))
         out->failed = true; // closes the session when it is sent
-    else if (session->engine->recording != NULL)
+    else if (session->engine->recording != nullptr)
         recording_note_frame(session, &frame, RECORDED_SENT);
 }
 
@@ -151,7 +151,7 @@ static v2_handler *find_handler(enum v2_message_type type)
     case V2_SUBMIT_EXTENDED:
         return v2_share_submit;
     default:
-        return NULL;
+        return nullptr;
     }
 }
 
@@ -169,7 +169,7 @@ static void receive_junk(struct session *session, const struct v2_frame *frame)
 static void receive_frame(struct session *session, const struct v2_frame *frame)
 {
     struct v2_message message = {.type = V2_SETUP_CONNECTION};
-    if (session->engine->recording != NULL)
+    if (session->engine->recording != nullptr)
         recording_note_frame(session, frame, RECORDED_RECEIVED);
     if (!session_take_token(session))
         return;
@@ -182,10 +182,10 @@ static void receive_frame(struct session *session, const struct v2_frame *frame)
         return;
     }
     session->line_at = session->engine->now.mono;
-    v2_handler *handler = result == V2_MESSAGE_OK ? find_handler(message.type) : NULL;
+    v2_handler *handler = result == V2_MESSAGE_OK ? find_handler(message.type) : nullptr;
     if (handler != v2_share_submit)
         gather_check(session->engine);
-    if (handler != NULL && session->state != SESSION_CLOSED)
+    if (handler != nullptr && session->state != SESSION_CLOSED)
         handler(session, &message);
     // A proxy stays connected while its miners are off, and some proxies exit if they lose the
     // connection.

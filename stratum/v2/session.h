@@ -28,7 +28,7 @@ struct v2_session {
 
 // Begins encryption after the handshake.
 void v2_session_begin(struct session *session, const struct v2_noise_keys *keys);
-void v2_session_free(struct v2_session *v2); // accepts NULL
+void v2_session_free(struct v2_session *v2); // accepts nullptr
 // Handles the frames in these bytes while the session may have more pending hashes. Returns the
 // number of bytes used.
 size_t v2_session_receive(struct session *session, const uint8_t *bytes, size_t size);
@@ -47,7 +47,7 @@ struct channel *v2_channel_new(struct session *session);
 void v2_channel_attach(struct channel *channel);
 // Answers a request to open a channel.
 void v2_channel_write_error(struct session *session, uint32_t request, const char *code);
-struct channel *v2_channel_find(const struct session *session, uint32_t number); // NULL: unknown
+struct channel *v2_channel_find(const struct session *session, uint32_t number); // nullptr: unknown
 struct channel *v2_channel_find_id(const struct session *session, struct channel_id id);
 // Notifies the miner and closes the channel.
 void v2_channel_end(struct channel *channel, enum stratum_close reason);

@@ -21,7 +21,7 @@ static const struct option *find_option(const struct option_set *set, const char
         if (strlen(option->name) == size && memcmp(option->name, name, size) == 0)
             return option;
     }
-    return NULL;
+    return nullptr;
 }
 
 static uint64_t suffix_factor(char suffix)
@@ -50,9 +50,9 @@ static bool parse_count(const char *text, uint64_t *value)
     size_t digits = factor == 0 ? size : size - 1;
     if (digits == 0 || strspn(text, "0123456789.") != digits)
         return false;
-    if (memchr(text, '.', digits) == NULL) {
+    if (memchr(text, '.', digits) == nullptr) {
         errno = 0;
-        unsigned long long whole = strtoull(text, NULL, 10);
+        unsigned long long whole = strtoull(text, nullptr, 10);
         if (errno != 0 || (factor > 1 && whole > UINT64_MAX / factor))
             return false;
         *value = whole * (factor == 0 ? 1 : factor);
@@ -170,19 +170,19 @@ static bool parse_argument(const struct parse *parse, int argc, char *const *arg
     const char *name = argument + 2;
     size_t size = strcspn(name, "=");
     const struct option *option = find_option(parse->set, name, size);
-    if (option == NULL)
+    if (option == nullptr)
         return refuse(parse, argument, "unknown option");
-    const char *value = name[size] == '=' ? name + size + 1 : NULL;
+    const char *value = name[size] == '=' ? name + size + 1 : nullptr;
     if (option->kind == OPTION_FLAG) {
         const bool on = true;
-        if (value != NULL)
+        if (value != nullptr)
             return complain(parse, option, value);
         memcpy(parse->out + option->offset, &on, sizeof on);
         return true;
     }
-    if (value == NULL && *at < argc)
+    if (value == nullptr && *at < argc)
         value = argv[(*at)++];
-    if (value == NULL || value[0] == '\0') {
+    if (value == nullptr || value[0] == '\0') {
         char wanted[96];
         snprintf(wanted, sizeof wanted, "value missing, use --%s %s", option->name,
                  option->value_name);
@@ -197,7 +197,7 @@ enum options_result options_parse(const struct option_set *set, int argc, char *
     struct parse parse = {.set = set, .out = out, .error = error};
     for (size_t i = 0; i < set->count; i++) {
         const struct option *option = &set->options[i];
-        if (option->fallback != NULL && !store_value(&parse, option, option->fallback))
+        if (option->fallback != nullptr && !store_value(&parse, option, option->fallback))
             return OPTIONS_BAD;
     }
     for (int at = 1; at < argc;) {
@@ -218,7 +218,7 @@ void options_write_help(const struct option_set *set, struct buffer *out)
         write_format(out, "  --%s", option->name);
         if (option->kind != OPTION_FLAG)
             write_format(out, " %s", value);
-        if (option->fallback != NULL)
+        if (option->fallback != nullptr)
             write_format(out, " (default %s)", option->fallback);
         write_text(out, "\n");
         for (const char *line = option->help; *line != '\0';) {
@@ -228,7 +228,7 @@ void options_write_help(const struct option_set *set, struct buffer *out)
         }
     }
     write_text(out, "  --help\n        this text\n");
-    if (set->epilogue != NULL)
+    if (set->epilogue != nullptr)
         write_format(out, "\n%s\n", set->epilogue);
 }
 

@@ -14,7 +14,7 @@
 
 enum option_kind {
     OPTION_FLAG,   // bool; takes no value
-    OPTION_TEXT,   // const char *, a view of argv; NULL without value and default
+    OPTION_TEXT,   // const char *, a view of argv; nullptr without value and default
     OPTION_LIST,   // struct option_list; may be repeated
     OPTION_COUNT,  // uint64_t in min..max; the suffixes k, M, G, T are powers of 1000
     OPTION_NUMBER, // double in min..max
@@ -32,7 +32,7 @@ struct option {
     size_t offset; // of the field in the output struct
     uint64_t min;  // OPTION_COUNT and OPTION_NUMBER
     uint64_t max;
-    const char *fallback;   // default as typed on the command line; NULL if none
+    const char *fallback;   // default as typed on the command line; nullptr if none
     const char *choices;    // "a|b|c" of OPTION_CHOICE
     const char *value_name; // shown in --help
     const char *help;       // one or more lines, separated by \n
@@ -41,7 +41,7 @@ struct option {
 struct option_set {
     const char *program;
     const char *purpose;  // description of the program, at the start of --help
-    const char *epilogue; // last lines of --help; may be NULL
+    const char *epilogue; // last lines of --help; may be nullptr
     const struct option *options;
     size_t count;
 };

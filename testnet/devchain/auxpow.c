@@ -65,13 +65,14 @@ static enum block_verdict check_commitment(const struct auxpow *auxpow, const st
     const uint8_t *end = script + input.script_size;
     const uint8_t *found = memmem(script, input.script_size, wanted, HASH_SIZE);
     const uint8_t *mark = memmem(script, input.script_size, marker, sizeof marker);
-    if (found == NULL)
+    if (found == nullptr)
         return VERDICT_AUX_ROOT_MISSING;
-    if (mark == NULL && found - script > ROOT_OFFSET_MAX)
+    if (mark == nullptr && found - script > ROOT_OFFSET_MAX)
         return VERDICT_AUX_ROOT_LATE;
-    if (mark != NULL && memmem(mark + 1, (size_t)(end - mark - 1), marker, sizeof marker) != NULL)
+    if (mark != nullptr &&
+        memmem(mark + 1, (size_t)(end - mark - 1), marker, sizeof marker) != nullptr)
         return VERDICT_AUX_MARKER_TWICE;
-    if (mark != NULL && mark + sizeof marker != found)
+    if (mark != nullptr && mark + sizeof marker != found)
         return VERDICT_AUX_MARKER_APART;
     found += HASH_SIZE;
     struct reader tree = reader_init(found, (size_t)(end - found));

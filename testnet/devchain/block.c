@@ -18,7 +18,7 @@ static const uint8_t commitment_head[] = {0x6a, 0x24, 0xaa, 0x21, 0xa9, 0xed};
 static bool read_head(struct reader *reader, struct block *block)
 {
     const uint8_t *header = read_view(reader, HEADER_SIZE);
-    if (header == NULL)
+    if (header == nullptr)
         return false;
     block->header = header_decode(header);
     block->id = header_id(header);
@@ -62,7 +62,7 @@ void block_clear(struct block *block)
 
 const struct tx_view *block_tx_to_connect(const struct block *block, size_t i)
 {
-    return &block->txs[block->by_ancestry != NULL ? block->by_ancestry[i] : i];
+    return &block->txs[block->by_ancestry != nullptr ? block->by_ancestry[i] : i];
 }
 
 uint64_t block_weight(const struct block *block)
@@ -175,7 +175,7 @@ void block_witness_commitment(const struct hash256 *wtxids, size_t count,
 // If several outputs look like a commitment, the last one counts.
 static const uint8_t *find_commitment(const struct tx_view *coinbase)
 {
-    const uint8_t *commitment = NULL;
+    const uint8_t *commitment = nullptr;
     struct tx_outputs walk = tx_outputs_begin(coinbase);
     struct tx_output output;
     while (tx_outputs_next(&walk, &output)) {
@@ -188,8 +188,9 @@ static const uint8_t *find_commitment(const struct tx_view *coinbase)
 
 enum block_verdict block_check_witness(const struct block *block)
 {
-    const uint8_t *claimed = block->kind == BLOCK_SEGWIT ? find_commitment(&block->txs[0]) : NULL;
-    if (claimed == NULL) {
+    const uint8_t *claimed =
+        block->kind == BLOCK_SEGWIT ? find_commitment(&block->txs[0]) : nullptr;
+    if (claimed == nullptr) {
         for (size_t i = 0; i < block->txs_count; i++) {
             if (block->txs[i].summary.has_witness)
                 return VERDICT_WITNESS_UNEXPECTED;

@@ -31,7 +31,7 @@ struct block {
     struct auxpow auxpow;
     struct tx_view *txs;
     size_t txs_count;
-    size_t *by_ancestry; // for block_tx_to_connect; NULL if that is the order of `txs`
+    size_t *by_ancestry; // for block_tx_to_connect; nullptr if that is the order of `txs`
 };
 
 // False if the bytes are not exactly one block; nothing needs to be cleared then.

@@ -62,7 +62,7 @@ static size_t unplaced_parent(const struct tx_view *txs, size_t count, size_t i,
     for (struct tx_input input; tx_inputs_next(&walk, &input);) {
         const struct tx_view *parent =
             bsearch(&input.txid, txs + 1, count - 1, sizeof *txs, compare_id_with_tx);
-        if (parent != NULL && !is_placed[parent - txs])
+        if (parent != nullptr && !is_placed[parent - txs])
             return (size_t)(parent - txs);
     }
     return 0;

@@ -50,7 +50,7 @@ int64_t chain_median_time(const struct block_entry *entry)
 {
     uint32_t times[MEDIAN_BLOCKS];
     size_t count = 0;
-    for (; entry != NULL && count < MEDIAN_BLOCKS; entry = entry->parent) {
+    for (; entry != nullptr && count < MEDIAN_BLOCKS; entry = entry->parent) {
         // Insertion keeps the few times sorted.
         size_t at = count++;
         for (; at > 0 && times[at - 1] > entry->block.header.time; at--)
@@ -87,12 +87,12 @@ static int64_t time_max(const struct block_entry *parent, struct wall_time now)
 {
     int64_t of_all = wall_seconds(now) + FUTURE_MAX;
     int64_t of_fast = cash_fast_time_max(chain_median_time(parent), wall_seconds(now));
-    return parent->last_slow != NULL && of_fast < of_all ? of_fast : of_all;
+    return parent->last_slow != nullptr && of_fast < of_all ? of_fast : of_all;
 }
 
 int64_t chain_child_spacing(const struct block_entry *parent)
 {
-    return parent->last_slow != NULL ? CASH_FAST_TICKS : CHAIN_BLOCK_TICKS;
+    return parent->last_slow != nullptr ? CASH_FAST_TICKS : CHAIN_BLOCK_TICKS;
 }
 
 int64_t chain_child_ticks(const struct block_entry *parent)
@@ -310,7 +310,7 @@ static enum block_verdict check(const struct chain *chain, const struct block *b
     if (verdict != VERDICT_OK)
         return verdict;
     const struct block_entry *parent = map_find(chain->entries, &block->header.prev);
-    if (parent == NULL) // Dogecoin Core has one reason for both cases
+    if (parent == nullptr) // Dogecoin Core has one reason for both cases
         return block->kind == BLOCK_AUX ? VERDICT_PREV_INVALID : VERDICT_PREV_UNKNOWN;
     if (parent->is_invalid)
         return VERDICT_PREV_INVALID;
@@ -332,17 +332,17 @@ static struct block_entry *insert(struct chain *chain, const uint8_t *bytes, siz
     struct block_entry *entry = entry_new(chain->options.kind, bytes, size);
     entry->parent = map_find(chain->entries, &entry->block.header.prev);
     entry->height =
-        entry->parent == NULL ? chain->options.genesis_height : entry->parent->height + 1;
+        entry->parent == nullptr ? chain->options.genesis_height : entry->parent->height + 1;
     entry->chainwork = chain->work;
     entry->ticks = CHAIN_BLOCK_TICKS * entry->height;
-    if (entry->parent != NULL) {
+    if (entry->parent != nullptr) {
         entry->ticks = chain_child_ticks(entry->parent);
         entry->last_slow = entry->parent->last_slow;
         entry->chainwork = u256_add(&entry->parent->chainwork, &chain->work);
         entry->parent->has_child = true;
     }
     uint32_t activation = chain->options.activation_time;
-    if (entry->last_slow == NULL && activation != 0 && chain_median_time(entry) >= activation)
+    if (entry->last_slow == nullptr && activation != 0 && chain_median_time(entry) >= activation)
         entry->last_slow = entry;
     map_set(chain->entries, &entry->block.id, entry);
     chain->size += size;
@@ -356,7 +356,7 @@ static enum block_verdict accept(struct chain *chain, const struct block *block,
     if (verdict != VERDICT_OK)
         return verdict;
     const struct chain_options *options = &chain->options;
-    bool is_kept = attempt->is_stored || options->store == NULL ||
+    bool is_kept = attempt->is_stored || options->store == nullptr ||
                    options->store(options->store_context, block->bytes, block->size);
     if (!is_kept)
         return VERDICT_NOT_STORED;
@@ -385,7 +385,7 @@ static enum block_verdict handle(struct chain *chain, const uint8_t *bytes, size
         return VERDICT_UNDECODABLE;
     const struct block_entry *known = map_find(chain->entries, &block.id);
     enum block_verdict verdict;
-    if (known != NULL)
+    if (known != nullptr)
         verdict = known->is_invalid ? VERDICT_DUPLICATE_INVALID : VERDICT_DUPLICATE;
     else if (attempt->is_proposal)
         verdict = propose(chain, &block, attempt);
@@ -423,7 +423,7 @@ static void insert_genesis(struct chain *chain)
     genesis_write(chain->options.params->name, chain->options.bits, chain->options.genesis_time,
                   &bytes);
     assert(!bytes.failed);
-    if (chain->options.genesis_header != NULL)
+    if (chain->options.genesis_header != nullptr)
         memcpy(bytes.data, chain->options.genesis_header, HEADER_SIZE);
     struct block_entry *genesis = insert(chain, bytes.data, bytes.size);
     buffer_clear(&bytes);
@@ -432,7 +432,7 @@ static void insert_genesis(struct chain *chain)
     uint64_t fee;
     enum block_verdict verdict = coins_connect(chain->coins, &genesis->block.txs[0], 0, &fee);
     assert(verdict == VERDICT_OK);
-    chain->active = memory_grow(NULL, 0, &chain->active_capacity, sizeof *chain->active);
+    chain->active = memory_grow(nullptr, 0, &chain->active_capacity, sizeof *chain->active);
     chain->active[chain->active_count++] = genesis;
     genesis->is_active = true;
 }
@@ -454,12 +454,12 @@ struct chain *chain_new(const struct env *env, const struct chain_options *optio
 
 void chain_free(struct chain *chain)
 {
-    if (chain == NULL)
+    if (chain == nullptr)
         return;
     coins_free(chain->coins);
     size_t cursor = 0;
     struct block_entry *entry;
-    while ((entry = map_next(chain->entries, &cursor)) != NULL) {
+    while ((entry = map_next(chain->entries, &cursor)) != nullptr) {
         // Owned by this file; block.bytes is const for other readers.
         uint8_t *bytes;
         memcpy(&bytes, &entry->block.bytes, sizeof bytes);
@@ -549,7 +549,7 @@ const struct block_entry *chain_genesis(const struct chain *chain)
 const struct block_entry *chain_at(const struct chain *chain, int64_t height)
 {
     int64_t i = height - chain->options.genesis_height;
-    return i >= 0 && (uint64_t)i < chain->active_count ? chain->active[i] : NULL;
+    return i >= 0 && (uint64_t)i < chain->active_count ? chain->active[i] : nullptr;
 }
 
 const struct block_entry *chain_find(const struct chain *chain, const struct hash256 *id)

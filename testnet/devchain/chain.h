@@ -18,11 +18,11 @@
 
 struct block_entry {
     struct block block;         // owns a copy of the bytes
-    struct block_entry *parent; // NULL for genesis
+    struct block_entry *parent; // nullptr for genesis
     int64_t height;
     // Subsidy, maturity and lock times follow the sum of the ticks of all blocks up to this one.
     int64_t ticks;
-    // The last slow block of this branch, which may be this one; NULL before the activation.
+    // The last slow block of this branch, which may be this one; nullptr before the activation.
     const struct block_entry *last_slow;
     struct u256 chainwork; // from genesis up to and including this block
     bool is_active;        // in the best chain
@@ -44,13 +44,15 @@ struct chain_options {
     enum block_kind kind;
     uint32_t bits;         // canonical
     uint32_t genesis_time; // s
-    // Replaces the header of block 0, to pose as a real chain; NULL: none. Only chain_new reads it.
+    // Replaces the header of block 0, to pose as a real chain; nullptr: none. Only chain_new reads
+    // it.
     const uint8_t *genesis_header;
     int64_t genesis_height;   // above 0 for a real chain whose earlier blocks are left out
     uint64_t size_limit;      // of a slow block of Bitcoin Cash; 0: CASH_SIZE_LIMIT
     uint32_t activation_time; // Unix time that activates fast blocks; 0: not supported
     enum bip54_state bip54;
-    // Stores a valid block before it is connected; false on failure. NULL: blocks are not stored.
+    // Stores a valid block before it is connected; false on failure. nullptr: blocks are not
+    // stored.
     bool (*store)(void *context, const uint8_t *bytes, size_t size);
     void *store_context;
 };
@@ -96,11 +98,11 @@ const struct block_entry *chain_tip(const struct chain *chain);
 // The height of the tip, or that of a parked block above it.
 int64_t chain_headers_height(const struct chain *chain);
 const struct block_entry *chain_genesis(const struct chain *chain);
-// The block of the best chain at a height; NULL if there is none.
+// The block of the best chain at a height; nullptr if there is none.
 const struct block_entry *chain_at(const struct chain *chain, int64_t height);
-// NULL if unknown.
+// nullptr if unknown.
 const struct block_entry *chain_find(const struct chain *chain, const struct hash256 *id);
-// Iterates over all blocks in no order, from a cursor of 0; NULL at the end.
+// Iterates over all blocks in no order, from a cursor of 0; nullptr at the end.
 const struct block_entry *chain_next(const struct chain *chain, size_t *cursor);
 // Size of all blocks in bytes.
 uint64_t chain_size(const struct chain *chain);

@@ -25,7 +25,7 @@ struct coins *coins_new(const struct env *env)
 
 void coins_free(struct coins *coins)
 {
-    if (coins == NULL)
+    if (coins == nullptr)
         return;
     map_free_with_values(coins->sets);
     free(coins);
@@ -35,34 +35,34 @@ static struct unspent_output *find(const struct coins *coins, const struct hash2
                                    uint32_t index)
 {
     struct coin_set *set = map_find(coins->sets, txid);
-    return set != NULL && index < set->count ? &set->coins[index] : NULL;
+    return set != nullptr && index < set->count ? &set->coins[index] : nullptr;
 }
 
 bool coins_find(const struct coins *coins, const struct hash256 *txid, uint32_t index,
                 struct unspent_output *coin)
 {
     const struct unspent_output *found = find(coins, txid, index);
-    if (found != NULL)
+    if (found != nullptr)
         *coin = *found;
-    return found != NULL;
+    return found != nullptr;
 }
 
 bool coins_has_tx(const struct coins *coins, const struct hash256 *txid)
 {
-    return map_find(coins->sets, txid) != NULL;
+    return map_find(coins->sets, txid) != nullptr;
 }
 
 bool coins_next(const struct coins *coins, struct coins_walk *walk, struct unspent_output *coin)
 {
     for (;;) {
-        if (walk->set != NULL && ++walk->index < walk->set->count) {
+        if (walk->set != nullptr && ++walk->index < walk->set->count) {
             *coin = walk->set->coins[walk->index];
             if (!coin->is_spent)
                 return true;
             continue;
         }
         walk->set = map_next(coins->sets, &walk->cursor);
-        if (walk->set == NULL)
+        if (walk->set == nullptr)
             return false;
         walk->txid = map_current_key(coins->sets, walk->cursor);
         walk->index = UINT32_MAX; // the increment above turns it into 0
@@ -111,7 +111,7 @@ static void mark_inputs(struct coins *coins, const struct tx_view *tx, bool is_s
         return;
     while (tx_inputs_next(&walk, &input)) {
         struct unspent_output *coin = find(coins, &input.txid, input.index);
-        assert(coin != NULL && coin->is_spent != is_spent);
+        assert(coin != nullptr && coin->is_spent != is_spent);
         coin->is_spent = is_spent;
     }
 }
@@ -131,7 +131,7 @@ static void add_outputs(struct coins *coins, const struct tx_view *tx, int64_t t
                                                 .ticks = ticks,
                                                 .is_coinbase = tx_is_coinbase(tx)};
     void *before = map_set(coins->sets, &set->txid, set);
-    assert(before == NULL);
+    assert(before == nullptr);
 }
 
 enum block_verdict coins_connect(struct coins *coins, const struct tx_view *tx, int64_t ticks,
@@ -153,7 +153,7 @@ enum block_verdict coins_connect(struct coins *coins, const struct tx_view *tx, 
 void coins_disconnect(struct coins *coins, const struct tx_view *tx)
 {
     struct coin_set *set = map_remove(coins->sets, &tx->summary.txid);
-    assert(set != NULL);
+    assert(set != nullptr);
     free(set);
     mark_inputs(coins, tx, false);
 }

@@ -16,7 +16,7 @@
 static bool keep(void *context, const uint8_t *bytes, size_t size)
 {
     struct daemon *daemon = context;
-    if (daemon->store == NULL || block_file_append(daemon->store, bytes, size))
+    if (daemon->store == nullptr || block_file_append(daemon->store, bytes, size))
         return true;
     log_event(
         daemon->env->log, LOG_ERROR, PART, "cannot write a block, refusing it; free disk space",
@@ -36,7 +36,7 @@ static bool load_block(void *context, const uint8_t *bytes, size_t size)
         return false;
     const struct block_entry *entry = chain_find(daemon->chain, &block.id);
     block_clear(&block);
-    return entry != NULL; // it is kept although it did not connect, as in the earlier run
+    return entry != nullptr; // it is kept although it did not connect, as in the earlier run
 }
 
 static bool load(struct daemon *daemon, struct error *error)
@@ -46,10 +46,10 @@ static bool load(struct daemon *daemon, struct error *error)
                                     .genesis = chain_genesis(daemon->chain)->block.bytes,
                                     .each = load_block,
                                     .context = daemon};
-    if (options.directory == NULL)
+    if (options.directory == nullptr)
         return true;
     daemon->store = block_file_open(&options, &report, error);
-    if (daemon->store == NULL)
+    if (daemon->store == nullptr)
         return false;
     if (report.cut_size > 0)
         log_event(daemon->env->log, LOG_WARN, PART,
@@ -84,7 +84,7 @@ struct daemon *daemon_new(const struct env *env, const struct daemon_options *op
     daemon->generator = generator_new(env, options->kind == BLOCK_SEGWIT);
     if (!load(daemon, error)) {
         daemon_free(daemon);
-        return NULL;
+        return nullptr;
     }
     generator_find_funds(daemon->generator, daemon->chain, daemon->mempool);
     generator_add(daemon->generator, daemon->chain, daemon->mempool, options->transactions);
@@ -93,7 +93,7 @@ struct daemon *daemon_new(const struct env *env, const struct daemon_options *op
 
 void daemon_free(struct daemon *daemon)
 {
-    if (daemon == NULL)
+    if (daemon == nullptr)
         return;
     generator_free(daemon->generator);
     mempool_free(daemon->mempool);

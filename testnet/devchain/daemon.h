@@ -18,7 +18,7 @@
 // A block of a real chain, below the first one that the daemon has.
 struct earlier_block {
     int64_t height;
-    const char *id; // as daemons show it; NULL ends a list
+    const char *id; // as daemons show it; nullptr ends a list
 };
 
 struct daemon_options {
@@ -34,10 +34,10 @@ struct daemon_options {
     const struct earlier_block *earlier_blocks; // for getblockhash below genesis_height
     enum bip54_state bip54;
     uint32_t version;       // in getnetworkinfo; 0: that of devchain, or of Bitcoin Cash Node
-    const char *subversion; // in getnetworkinfo; NULL: the default
+    const char *subversion; // in getnetworkinfo; nullptr: the default
     double spacing;         // target time between blocks, for the rate of transactions
     uint64_t transactions;  // target number per block
-    const char *directory;  // where blocks are stored; NULL: in memory
+    const char *directory;  // where blocks are stored; nullptr: in memory
 };
 
 // Real daemons hold their main lock while they create a template or check a proposal, and answer
@@ -77,7 +77,7 @@ struct daemon {
     int64_t syncing_height;
     // The requests that wait for an answer, also abandoned ones, and their limit; 0: none.
     size_t queued_count, queued_max;
-    const char *warning; // in getblockchaininfo and getnetworkinfo; NULL: none
+    const char *warning; // in getblockchaininfo and getnetworkinfo; nullptr: none
     int64_t expiry_time; // Unix time in "upgrade_status"; 0: it does not expire
     bool is_blocks_only; // only getnetworkinfo shows it
     struct proposal_script proposal_script;
@@ -87,7 +87,7 @@ struct daemon {
     bool is_stopping;
 };
 
-// Returns NULL with a message in `error` if the stored chain is not usable. env is borrowed and
+// Returns nullptr with a message in `error` if the stored chain is not usable. env is borrowed and
 // must outlive the daemon.
 struct daemon *daemon_new(const struct env *env, const struct daemon_options *options,
                           struct now now, struct error *error);

@@ -69,7 +69,7 @@ struct generator *generator_new(const struct env *env, bool has_segwit)
 
 void generator_free(struct generator *generator)
 {
-    if (generator == NULL)
+    if (generator == nullptr)
         return;
     map_free(generator->by_program);
     free(generator);
@@ -85,7 +85,7 @@ static size_t purse_of(const struct generator *generator, const uint8_t *script,
         struct hash256 program;
         memcpy(program.bytes, script + 2, sizeof program.bytes);
         const struct script *found = map_find(generator->by_program, &program);
-        i = found != NULL ? (size_t)(found - generator->scripts) : NO_PURSE;
+        i = found != nullptr ? (size_t)(found - generator->scripts) : NO_PURSE;
     }
     if (i >= GENESIS_PURSES || generator->scripts[i].size != size)
         return NO_PURSE;

@@ -79,7 +79,7 @@ static bool call_again(struct http *http, const struct long_poll *held)
 static void call_held(struct http *http)
 {
     struct long_poll **at = &http->held;
-    while (*at != NULL) {
+    while (*at != nullptr) {
         struct long_poll *held = *at;
         if (!call_again(http, held)) {
             at = &held->next;
@@ -123,7 +123,7 @@ static void on_request(void *context, const struct http_request *request, struct
         http->daemon->queued_count++;
     }
     http_wake(http); // the request may have been a new block
-    if (http->requested != NULL)
+    if (http->requested != nullptr)
         http->requested(http->context);
 }
 
@@ -149,7 +149,7 @@ static bool set_password(struct http *http, const char *password)
 {
     static const char scheme[] = "Basic ";
     size_t size = sizeof scheme - 1;
-    if (password == NULL)
+    if (password == nullptr)
         return true;
     if (sodium_base64_encoded_len(strlen(password), sodium_base64_VARIANT_ORIGINAL) >
         sizeof http->authorization - size)
@@ -166,7 +166,7 @@ struct http *http_open(struct net_loop *loop, struct daemon *daemon,
 {
     char address[128];
     struct error error;
-    bool is_v6 = strchr(options->bind, ':') != NULL;
+    bool is_v6 = strchr(options->bind, ':') != nullptr;
     struct http *http = memory_new(1, sizeof *http);
     http->daemon = daemon;
     http->loop = loop;
@@ -187,21 +187,21 @@ struct http *http_open(struct net_loop *loop, struct daemon *daemon,
     };
     if (set_password(http, options->password))
         http->server = http_server_open(http->loop, &server, &error);
-    if (http->server != NULL)
+    if (http->server != nullptr)
         return http;
     http_close(http);
-    return NULL;
+    return nullptr;
 }
 
 void http_close(struct http *http)
 {
-    if (http == NULL)
+    if (http == nullptr)
         return;
     http_server_close(http->server);
     net_timer_free(http->tick);
     http->daemon->lock.is_held = false; // its holder is among these
     http->daemon->queued_count = 0;
-    while (http->held != NULL) {
+    while (http->held != nullptr) {
         struct long_poll *held = http->held;
         http->held = held->next;
         free(held);

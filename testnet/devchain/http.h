@@ -10,16 +10,16 @@
 struct http_options {
     const char *bind;     // address of this machine
     uint16_t port;        // 0: any free port
-    const char *password; // "user:password"; NULL: no authentication
+    const char *password; // "user:password"; nullptr: no authentication
     int64_t tick_ms;      // interval at which traffic is created and long polls are checked
-    // Called after each request, which may have changed the chain. May be NULL.
+    // Called after each request, which may have changed the chain. May be nullptr.
     void (*requested)(void *context);
     void *context;
 };
 
 struct http;
 
-// NULL if it cannot listen on the address.
+// nullptr if it cannot listen on the address.
 struct http *http_open(struct net_loop *loop, struct daemon *daemon,
                        const struct http_options *options);
 void http_close(struct http *http);

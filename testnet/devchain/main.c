@@ -35,7 +35,7 @@ static bool write_cookie(const char *path, char *password, size_t capacity)
 {
     uint8_t secret[32];
     char hex[2 * sizeof secret + 1];
-    random_system(NULL, secret, sizeof secret);
+    random_system(nullptr, secret, sizeof secret);
     snprintf(password, capacity, COOKIE_USER ":%s", hex_encode(secret, sizeof secret, hex));
     unlink(path); // the permissions of an existing file may be wider
     int file = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
@@ -67,7 +67,7 @@ static int run_server(struct net_loop *loop, struct daemon *daemon,
     struct http_options options = {
         .bind = settings->bind, .port = settings->port, .password = password, .tick_ms = TICK_MS};
     struct http *http = http_open(loop, daemon, &options);
-    if (http == NULL) {
+    if (http == nullptr) {
         fprintf(stderr,
                 "devchain: cannot listen on %s port %u: the port is in use or this machine does "
                 "not have the address; choose another --port or --bind\n",
@@ -78,7 +78,7 @@ static int run_server(struct net_loop *loop, struct daemon *daemon,
               LOG_U64("port", http_port(http)), LOG_TEXT("chain", daemon->options.params->name),
               LOG_NUMBER("hashes_per_block", daemon_hashes_per_block(daemon)));
     const struct timespec at_once = {};
-    while (!daemon->is_stopping && sigtimedwait(signals, NULL, &at_once) <= 0)
+    while (!daemon->is_stopping && sigtimedwait(signals, nullptr, &at_once) <= 0)
         run_for_a_tick(loop);
     for (int i = 0; i < GOODBYE_TICKS && http_is_answering(http); i++)
         run_for_a_tick(loop); // sends pending answers, such as that of `stop`
@@ -91,17 +91,17 @@ static int run(struct net_loop *loop, const struct devchain_settings *settings,
 {
     struct error error;
     char cookie[128];
-    const char *password = settings->password[0] != '\0' ? settings->password : NULL;
+    const char *password = settings->password[0] != '\0' ? settings->password : nullptr;
     struct daemon *daemon = daemon_new(env, &settings->daemon, net_loop_now(loop), &error);
-    if (daemon == NULL) {
+    if (daemon == nullptr) {
         fprintf(stderr, "devchain: %s\n", error.text);
         return EXIT_FAILURE;
     }
     daemon->fault.kind = settings->fault;
     int status = EXIT_FAILURE;
     if (settings->cookie_path[0] != '\0')
-        password = write_cookie(settings->cookie_path, cookie, sizeof cookie) ? cookie : NULL;
-    if (password != NULL || settings->is_open)
+        password = write_cookie(settings->cookie_path, cookie, sizeof cookie) ? cookie : nullptr;
+    if (password != nullptr || settings->is_open)
         status = run_server(loop, daemon, settings, password, signals);
     if (settings->cookie_path[0] != '\0')
         unlink(settings->cookie_path);
@@ -122,7 +122,7 @@ int main(int argc, char **argv)
         genesis_write(settings.daemon.params->name, settings.daemon.bits,
                       settings.daemon.genesis_time, &block);
         const uint8_t *header = settings.daemon.genesis_header;
-        puts(hex_encode(header != NULL ? header : block.data, HEADER_SIZE, hex));
+        puts(hex_encode(header != nullptr ? header : block.data, HEADER_SIZE, hex));
         buffer_clear(&block);
         return EXIT_SUCCESS;
     }
@@ -133,11 +133,11 @@ int main(int argc, char **argv)
     sigemptyset(&signals);
     sigaddset(&signals, SIGINT);
     sigaddset(&signals, SIGTERM);
-    sigprocmask(SIG_BLOCK, &signals, NULL);
+    sigprocmask(SIG_BLOCK, &signals, nullptr);
     signal(SIGPIPE, SIG_IGN);
 
     struct net_loop *loop = net_loop_new();
-    if (loop == NULL) {
+    if (loop == nullptr) {
         fprintf(stderr, "devchain: cannot create the event loop: %s\n", strerror(errno));
         return EXIT_FAILURE;
     }

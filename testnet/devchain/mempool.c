@@ -53,7 +53,7 @@ static void pool_tx_free(struct pool_tx *pool_tx)
 
 void mempool_free(struct mempool *mempool)
 {
-    if (mempool == NULL)
+    if (mempool == nullptr)
         return;
     for (size_t i = 0; i < mempool->count; i++)
         pool_tx_free(mempool->txs[i]);
@@ -80,7 +80,7 @@ uint64_t mempool_changes(const struct mempool *mempool)
 
 const struct pool_tx *mempool_at(const struct mempool *mempool, size_t position)
 {
-    return position < mempool->count ? mempool->txs[position] : NULL;
+    return position < mempool->count ? mempool->txs[position] : nullptr;
 }
 
 const struct pool_tx *mempool_find(const struct mempool *mempool, const struct hash256 *txid)
@@ -91,7 +91,7 @@ const struct pool_tx *mempool_find(const struct mempool *mempool, const struct h
 bool mempool_spends(const struct mempool *mempool, const struct hash256 *txid, uint32_t index)
 {
     struct hash256 key = outpoint_key(txid, index);
-    return map_find(mempool->spenders, &key) != NULL;
+    return map_find(mempool->spenders, &key) != nullptr;
 }
 
 static bool lookup(const void *context, const struct hash256 *txid, uint32_t index,
@@ -99,7 +99,7 @@ static bool lookup(const void *context, const struct hash256 *txid, uint32_t ind
 {
     const struct pool_lookup *where = context;
     const struct pool_tx *parent = mempool_find(where->mempool, txid);
-    if (parent == NULL)
+    if (parent == nullptr)
         return coins_find(where->coins, txid, index, coin);
     struct tx_output output;
     if (!tx_output_at(parent->tx.bytes, &parent->tx.summary, index, &output))
@@ -129,7 +129,7 @@ static uint64_t count_ancestors(const struct mempool *mempool, const struct tx_v
     struct tx_input input;
     while (tx_inputs_next(&walk, &input)) {
         const struct pool_tx *parent = mempool_find(mempool, &input.txid);
-        count += parent != NULL ? parent->ancestors : 0;
+        count += parent != nullptr ? parent->ancestors : 0;
     }
     return count;
 }
@@ -152,7 +152,7 @@ static enum block_verdict check(const struct mempool *mempool, const struct chai
         return verdict;
     if (coins_has_tx(chain_coins(chain), &tx->summary.txid))
         return VERDICT_TX_CONFIRMED;
-    if (mempool_find(mempool, &tx->summary.txid) != NULL)
+    if (mempool_find(mempool, &tx->summary.txid) != nullptr)
         return VERDICT_TX_KNOWN;
     if (!chain_is_final(tip, tx) || tx_has_relative_lock(tx))
         return VERDICT_NONFINAL;
@@ -210,7 +210,7 @@ void mempool_follow(struct mempool *mempool, const struct chain *chain,
     struct mempool before = *mempool;
     mempool->by_txid = map_new(mempool->env);
     mempool->spenders = map_new(mempool->env);
-    mempool->txs = NULL;
+    mempool->txs = nullptr;
     mempool->count = 0;
     mempool->capacity = 0;
     mempool->size = 0;

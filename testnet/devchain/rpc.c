@@ -71,9 +71,9 @@ static void run(struct rpc_call *call, struct json_value request)
         return;
     }
     const struct rpc_method *found =
-        json_to_text(method, name, sizeof name) ? rpc_method_find(name) : NULL;
+        json_to_text(method, name, sizeof name) ? rpc_method_find(name) : nullptr;
     call->params = json_get(request, "params");
-    if (found == NULL) {
+    if (found == nullptr) {
         rpc_fail(call, RPC_METHOD_NOT_FOUND, "Method not found");
         return;
     }
@@ -95,7 +95,7 @@ static void run(struct rpc_call *call, struct json_value request)
     else if (call->daemon->syncing_height > 0 && strcmp(name, "getblocktemplate") == 0)
         rpc_fail(call, RPC_CLIENT_IN_INITIAL_DOWNLOAD, "devchain is downloading blocks...");
     else if (is_hit && fault->kind == FAULT_REJECT && strcmp(name, "submitblock") == 0)
-        json_write_text(&call->result, NULL, "bad-cb-amount");
+        json_write_text(&call->result, nullptr, "bad-cb-amount");
     else
         found->function(call);
 }
@@ -250,7 +250,7 @@ enum rpc_outcome rpc_handle(struct daemon *daemon, const struct rpc_request *req
     reply->content_type = RESULT_TYPE;
     buffer_reset(&reply->body);
     struct json *json = json_parse(request->body, request->size, TOKENS_MAX);
-    if (json == NULL) {
+    if (json == nullptr) {
         reply->http_status = 500;
         write_text(&reply->body, "{\"result\":null,\"error\":");
         write_error(&reply->body, RPC_PARSE_ERROR, "Parse error");

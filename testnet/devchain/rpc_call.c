@@ -47,18 +47,18 @@ const struct rpc_method *rpc_methods(void)
         {"uptime", rpc_uptime, "", "seconds since the start"},
         {"waitforblockheight", rpc_waitforblockheight, "height ( timeout )",
          "wait for a height, in ms at most; returns the tip"},
-        {NULL, NULL, NULL, NULL},
+        {nullptr, nullptr, nullptr, nullptr},
     };
     return methods;
 }
 
 const struct rpc_method *rpc_method_find(const char *name)
 {
-    for (const struct rpc_method *method = rpc_methods(); method->name != NULL; method++) {
+    for (const struct rpc_method *method = rpc_methods(); method->name != nullptr; method++) {
         if (strcmp(method->name, name) == 0)
             return method;
     }
-    return NULL;
+    return nullptr;
 }
 
 void rpc_fail(struct rpc_call *call, enum rpc_code code, const char *format, ...)
@@ -125,7 +125,7 @@ uint8_t *rpc_param_hex(struct rpc_call *call, size_t i, const char *name, size_t
     struct json_value value = rpc_param(call, i, name);
     if (!json_is_text(value)) {
         rpc_fail(call, RPC_TYPE_ERROR, "%s must be a string", name);
-        return NULL;
+        return nullptr;
     }
     struct text_span text = json_raw(value);
     uint8_t *bytes = memory_new(text.size / 2, 1);
@@ -134,7 +134,7 @@ uint8_t *rpc_param_hex(struct rpc_call *call, size_t i, const char *name, size_t
         return bytes;
     free(bytes);
     rpc_fail(call, RPC_DESERIALIZATION_ERROR, "%s is not hexadecimal", name);
-    return NULL;
+    return nullptr;
 }
 
 void rpc_write_hash(struct json_writer *writer, const char *name, const struct hash256 *hash)
@@ -176,12 +176,12 @@ void rpc_write_warnings(struct rpc_call *call)
 {
     const char *warning = call->daemon->warning;
     if (chain_kind(call->daemon->chain) != BLOCK_SEGWIT) {
-        json_write_text(&call->result, "warnings", warning != NULL ? warning : "");
+        json_write_text(&call->result, "warnings", warning != nullptr ? warning : "");
         return;
     }
     json_begin_array(&call->result, "warnings");
-    if (warning != NULL)
-        json_write_text(&call->result, NULL, warning);
+    if (warning != nullptr)
+        json_write_text(&call->result, nullptr, warning);
     json_end_array(&call->result);
 }
 

@@ -51,7 +51,7 @@ struct rpc_method {
     const char *help;
 };
 
-// The table of methods; the last row has a NULL name.
+// The table of methods; the last row has a nullptr name.
 const struct rpc_method *rpc_methods(void);
 const struct rpc_method *rpc_method_find(const char *name);
 
@@ -69,7 +69,7 @@ struct rpc_range {
 // an integer in the range.
 bool rpc_param_integer(struct rpc_call *call, size_t i, const char *name, struct rpc_range range,
                        int64_t *value);
-// Decodes a hex string into memory that the caller frees. Fails the call and returns NULL if the
+// Decodes a hex string into memory that the caller frees. Fails the call and returns nullptr if the
 // parameter is not a hex string.
 uint8_t *rpc_param_hex(struct rpc_call *call, size_t i, const char *name, size_t *size);
 

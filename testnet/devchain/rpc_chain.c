@@ -2,26 +2,26 @@
 #include <string.h>
 #include "testnet/devchain/rpc_call.h"
 
-// Returns the block of the first parameter. NULL, and the call has failed, if there is none.
+// Returns the block of the first parameter. nullptr, and the call has failed, if there is none.
 static const struct block_entry *find_block(struct rpc_call *call)
 {
     struct hash256 id;
     if (!rpc_param_hash(call, 0, "blockhash", &id))
-        return NULL;
+        return nullptr;
     const struct block_entry *entry = chain_find(call->daemon->chain, &id);
-    if (entry == NULL)
+    if (entry == nullptr)
         rpc_fail(call, RPC_INVALID_ADDRESS_OR_KEY, "Block not found");
     return entry;
 }
 
 void rpc_getbestblockhash(struct rpc_call *call)
 {
-    rpc_write_hash(&call->result, NULL, &chain_tip(call->daemon->chain)->block.id);
+    rpc_write_hash(&call->result, nullptr, &chain_tip(call->daemon->chain)->block.id);
 }
 
 void rpc_getblockcount(struct rpc_call *call)
 {
-    json_write_i64(&call->result, NULL, chain_tip(call->daemon->chain)->height);
+    json_write_i64(&call->result, nullptr, chain_tip(call->daemon->chain)->height);
 }
 
 void rpc_waitforblockheight(struct rpc_call *call)
@@ -38,7 +38,7 @@ void rpc_waitforblockheight(struct rpc_call *call)
         call->is_held = true;
         return;
     }
-    json_begin_object(&call->result, NULL);
+    json_begin_object(&call->result, nullptr);
     rpc_write_hash(&call->result, "hash", &tip->block.id);
     json_write_i64(&call->result, "height", tip->height);
     json_end_object(&call->result);
@@ -60,11 +60,11 @@ void rpc_getchaintips(struct rpc_call *call)
     const struct chain *chain = call->daemon->chain;
     struct json_writer *out = &call->result;
     size_t cursor = 0;
-    json_begin_array(out, NULL);
-    for (const struct block_entry *entry; (entry = chain_next(chain, &cursor)) != NULL;) {
+    json_begin_array(out, nullptr);
+    for (const struct block_entry *entry; (entry = chain_next(chain, &cursor)) != nullptr;) {
         if (entry->has_child && entry != chain_tip(chain))
             continue;
-        json_begin_object(out, NULL);
+        json_begin_object(out, nullptr);
         json_write_i64(out, "height", entry->height);
         rpc_write_hash(out, "hash", &entry->block.id);
         json_write_i64(out, "branchlen",
@@ -77,18 +77,18 @@ void rpc_getchaintips(struct rpc_call *call)
 
 void rpc_getdifficulty(struct rpc_call *call)
 {
-    json_write_double(&call->result, NULL, rpc_difficulty(chain_bits(call->daemon->chain)));
+    json_write_double(&call->result, nullptr, rpc_difficulty(chain_bits(call->daemon->chain)));
 }
 
 // The id of a block that the chain leaves out: the one of the options, or a made-up one.
 static void write_earlier_id(struct rpc_call *call, int64_t height)
 {
     const struct earlier_block *block = call->daemon->options.earlier_blocks;
-    while (block->id != NULL && block->height != height)
+    while (block->id != nullptr && block->height != height)
         block++;
     char id[65];
     snprintf(id, sizeof id, "%064llx", (unsigned long long)height);
-    json_write_text(&call->result, NULL, block->id != NULL ? block->id : id);
+    json_write_text(&call->result, nullptr, block->id != nullptr ? block->id : id);
 }
 
 void rpc_getblockhash(struct rpc_call *call)
@@ -99,15 +99,15 @@ void rpc_getblockhash(struct rpc_call *call)
     const struct block_entry *entry = chain_at(call->daemon->chain, height);
     if (height >= 0 && height < call->daemon->options.genesis_height)
         write_earlier_id(call, height);
-    else if (entry == NULL)
+    else if (entry == nullptr)
         rpc_fail(call, RPC_INVALID_PARAMETER, "Block height out of range");
     else
-        rpc_write_hash(&call->result, NULL, &entry->block.id);
+        rpc_write_hash(&call->result, nullptr, &entry->block.id);
 }
 
 static int64_t spacing_of(const struct block_entry *entry)
 {
-    return entry->parent != NULL ? chain_child_spacing(entry->parent) : CHAIN_BLOCK_TICKS;
+    return entry->parent != nullptr ? chain_child_spacing(entry->parent) : CHAIN_BLOCK_TICKS;
 }
 
 static void write_target_times(struct json_writer *out, const struct block_entry *entry)
@@ -119,7 +119,7 @@ static void write_target_times(struct json_writer *out, const struct block_entry
 static void write_block_or_null(struct json_writer *out, const char *height_name,
                                 const char *hash_name, const struct block_entry *entry)
 {
-    if (entry == NULL) {
+    if (entry == nullptr) {
         json_write_null(out, height_name);
         json_write_null(out, hash_name);
         return;
@@ -132,10 +132,10 @@ static void write_upgrade_status(struct json_writer *out, const struct daemon *d
 {
     const struct block_entry *slow = chain_tip(daemon->chain)->last_slow;
     const struct block_entry *fast =
-        slow != NULL ? chain_at(daemon->chain, slow->height + 1) : NULL;
+        slow != nullptr ? chain_at(daemon->chain, slow->height + 1) : nullptr;
     json_begin_object(out, "upgrade_status");
     json_write_text(out, "name", "May 2027 Upgrade (regtestnet)");
-    json_write_bool(out, "mempool_activated", slow != NULL);
+    json_write_bool(out, "mempool_activated", slow != nullptr);
     json_write_u64(out, "mempool_activation_mtp", daemon->options.activation_time);
     write_block_or_null(out, "block_preactivation_height", "block_preactivation_hash", slow);
     write_block_or_null(out, "block_postactivation_height", "block_postactivation_hash", fast);
@@ -155,7 +155,7 @@ void rpc_getblockchaininfo(struct rpc_call *call)
     const struct block_entry *tip = is_syncing ? chain_genesis(chain) : chain_tip(chain);
     int64_t height = is_syncing ? call->daemon->syncing_height : tip->height;
     struct json_writer *out = &call->result;
-    json_begin_object(out, NULL);
+    json_begin_object(out, nullptr);
     json_write_text(out, "chain",
                     call->is_spoiled ? "main" : chain_params(chain)->rpc_chain_names[0]);
     json_write_i64(out, "blocks", height);
@@ -191,7 +191,8 @@ static void write_header(struct rpc_call *call, const struct block_entry *entry)
 {
     const struct chain *chain = call->daemon->chain;
     const struct header *header = &entry->block.header;
-    const struct block_entry *next = entry->is_active ? chain_at(chain, entry->height + 1) : NULL;
+    const struct block_entry *next =
+        entry->is_active ? chain_at(chain, entry->height + 1) : nullptr;
     int64_t depth = chain_tip(chain)->height - entry->height + 1;
     struct json_writer *out = &call->result;
     rpc_write_hash(out, "hash", &entry->block.id);
@@ -216,9 +217,9 @@ static void write_header(struct rpc_call *call, const struct block_entry *entry)
         rpc_write_target(out, "target", header->bits);
     if (!chain_is_aux(chain)) // newer than Dogecoin Core
         json_write_u64(out, "nTx", entry->block.txs_count);
-    if (entry->parent != NULL)
+    if (entry->parent != nullptr)
         rpc_write_hash(out, "previousblockhash", &entry->parent->block.id);
-    if (next != NULL)
+    if (next != nullptr)
         rpc_write_hash(out, "nextblockhash", &next->block.id);
 }
 
@@ -240,13 +241,13 @@ void rpc_getblockheader(struct rpc_call *call)
         return;
     }
     const struct block_entry *entry = find_block(call);
-    if (entry == NULL)
+    if (entry == nullptr)
         return;
     if (!is_verbose) {
-        json_write_hex(&call->result, NULL, entry->block.bytes, header_size(&entry->block));
+        json_write_hex(&call->result, nullptr, entry->block.bytes, header_size(&entry->block));
         return;
     }
-    json_begin_object(&call->result, NULL);
+    json_begin_object(&call->result, nullptr);
     write_header(call, entry);
     json_end_object(&call->result);
 }
@@ -258,7 +259,7 @@ static void write_branch(struct json_writer *out, const char *name,
     for (size_t i = 0; i < branch->count; i++) {
         struct hash256 hash;
         memcpy(hash.bytes, branch->hashes + i * sizeof hash.bytes, sizeof hash.bytes);
-        rpc_write_hash(out, NULL, &hash);
+        rpc_write_hash(out, nullptr, &hash);
     }
     json_end_array(out);
 }
@@ -297,7 +298,7 @@ void rpc_getblock(struct rpc_call *call)
         return;
     const struct block_entry *entry = find_block(call);
     struct json_writer *out = &call->result;
-    if (entry == NULL)
+    if (entry == nullptr)
         return;
     call->daemon->getblock_count++;
     if (entry->height < call->daemon->pruned_below) {
@@ -306,10 +307,10 @@ void rpc_getblock(struct rpc_call *call)
     }
     const struct block *block = &entry->block;
     if (verbosity == 0) {
-        json_write_hex(out, NULL, block->bytes, block->size);
+        json_write_hex(out, nullptr, block->bytes, block->size);
         return;
     }
-    json_begin_object(out, NULL);
+    json_begin_object(out, nullptr);
     write_header(call, entry);
     json_write_u64(out, "size", block->size);
     if (block->kind != BLOCK_CASH)
@@ -317,7 +318,7 @@ void rpc_getblock(struct rpc_call *call)
     json_begin_array(out, "tx");
     for (size_t i = 0; i < block->txs_count; i++) {
         if (verbosity == 1)
-            rpc_write_hash(out, NULL, &block->txs[i].summary.txid);
+            rpc_write_hash(out, nullptr, &block->txs[i].summary.txid);
         else
             rpc_write_tx(call, out, &block->txs[i]);
     }

@@ -35,7 +35,7 @@ static void generate(struct rpc_call *call, int64_t count, const uint8_t *script
     struct mine_options mine = {script, size, hashes_allowed(call, count)};
     if (mine.hashes_max == 0)
         return;
-    json_begin_array(&call->result, NULL);
+    json_begin_array(&call->result, nullptr);
     for (int64_t i = 0; i < count; i++) {
         struct hash256 id;
         if (!daemon_generate(call->daemon, &mine, call->now.wall, &id)) {
@@ -43,7 +43,7 @@ static void generate(struct rpc_call *call, int64_t count, const uint8_t *script
                      (long long)i + 1, (long long)count);
             return;
         }
-        rpc_write_hash(&call->result, NULL, &id);
+        rpc_write_hash(&call->result, nullptr, &id);
     }
     json_end_array(&call->result);
 }
@@ -99,7 +99,7 @@ void rpc_devreorg(struct rpc_call *call)
     if (hashes_max == 0)
         return;
     if (daemon_reorganise(call->daemon, (uint64_t)count, hashes_max, call->now.wall))
-        rpc_write_hash(&call->result, NULL, &chain_tip(call->daemon->chain)->block.id);
+        rpc_write_hash(&call->result, nullptr, &chain_tip(call->daemon->chain)->block.id);
     else
         rpc_fail(call, RPC_MISC_ERROR, "Mining the branch failed; see the log");
 }
@@ -112,7 +112,7 @@ void rpc_devfill(struct rpc_call *call)
     if (!rpc_param_integer(call, 0, "count", (struct rpc_range){1, MEMPOOL_TXS_MAX}, &count) ||
         !rpc_param_integer(call, 1, "size", sizes, &size))
         return;
-    json_write_u64(&call->result, NULL,
+    json_write_u64(&call->result, nullptr,
                    generator_fill(daemon->generator, daemon->chain, daemon->mempool, (size_t)count,
                                   (size_t)size));
 }
@@ -129,7 +129,7 @@ void rpc_devfault(struct rpc_call *call)
     }
     struct json_value method = rpc_param(call, 1, "method");
     bool is_known = json_to_text(method, wanted.method, sizeof wanted.method) &&
-                    rpc_method_find(wanted.method) != NULL;
+                    rpc_method_find(wanted.method) != nullptr;
     bool is_control = is_known && strcmp(wanted.method, "devfault") == 0;
     if (json_is_present(method) && (!is_known || is_control)) {
         rpc_fail(call, RPC_INVALID_PARAMETER,
@@ -139,7 +139,7 @@ void rpc_devfault(struct rpc_call *call)
     *fault = wanted;
     log_event(call->daemon->env->log, LOG_WARN, "fault", "deliberate fault enabled",
               LOG_TEXT("fault", fault_text(fault->kind)), LOG_TEXT("method", fault->method));
-    json_write_text(&call->result, NULL, fault_text(fault->kind));
+    json_write_text(&call->result, nullptr, fault_text(fault->kind));
 }
 
 void rpc_getnetworkinfo(struct rpc_call *call)
@@ -154,10 +154,10 @@ void rpc_getnetworkinfo(struct rpc_call *call)
     if (is_cash)
         snprintf(subversion, sizeof subversion, "/Bitcoin Cash Node:%u.%u.%u(EB32.0)/",
                  version / 1000000, version / 10000 % 100, version / 100 % 100);
-    json_begin_object(out, NULL);
+    json_begin_object(out, nullptr);
     json_write_u64(out, "version", version);
     json_write_text(out, "subversion",
-                    options->subversion != NULL ? options->subversion : subversion);
+                    options->subversion != nullptr ? options->subversion : subversion);
     json_write_bool(out, "localrelay", !call->daemon->is_blocks_only);
     json_write_u64(out, "connections", 0);
     json_write_bool(out, "networkactive", false);
@@ -177,26 +177,26 @@ void rpc_help(struct rpc_call *call)
     struct buffer text = buffer_init(1 << 16);
     json_to_text(rpc_param(call, 0, "command"), name, sizeof name);
     const struct rpc_method *asked = rpc_method_find(name);
-    if (asked != NULL)
+    if (asked != nullptr)
         write_help_line(&text, asked);
     else if (name[0] != '\0')
         write_format(&text, "help: unknown command: %s", name);
-    for (const struct rpc_method *m = rpc_methods(); name[0] == '\0' && m->name != NULL; m++) {
+    for (const struct rpc_method *m = rpc_methods(); name[0] == '\0' && m->name != nullptr; m++) {
         write_help_line(&text, m);
         write_text(&text, "\n");
     }
-    json_write_text_sized(&call->result, NULL, (const char *)text.data, text.size);
+    json_write_text_sized(&call->result, nullptr, (const char *)text.data, text.size);
     buffer_clear(&text);
 }
 
 void rpc_stop(struct rpc_call *call)
 {
     call->daemon->is_stopping = true;
-    json_write_text(&call->result, NULL, "devchain stopping");
+    json_write_text(&call->result, nullptr, "devchain stopping");
 }
 
 void rpc_uptime(struct rpc_call *call)
 {
     int64_t ms = call->now.mono.ms - call->daemon->started.mono.ms;
-    json_write_i64(&call->result, NULL, ms / 1000);
+    json_write_i64(&call->result, nullptr, ms / 1000);
 }

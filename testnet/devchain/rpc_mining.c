@@ -74,10 +74,10 @@ static void write_depends(struct json_writer *out, const struct mempool *mempool
     struct tx_input input;
     while (tx_inputs_next(&walk, &input)) {
         const struct pool_tx *parent = mempool_find(mempool, &input.txid);
-        if (parent == NULL || indexes[parent->position].child == child)
+        if (parent == nullptr || indexes[parent->position].child == child)
             continue;
         indexes[parent->position].child = child;
-        json_write_u64(out, NULL, indexes[parent->position].own);
+        json_write_u64(out, nullptr, indexes[parent->position].own);
     }
     json_end_array(out);
 }
@@ -92,7 +92,7 @@ static void write_transactions(struct rpc_call *call, const struct template *tem
         const struct pool_tx *pool_tx = template->txs[i];
         const struct tx_summary *summary = &pool_tx->tx.summary;
         indexes[pool_tx->position].own = i + 1;
-        json_begin_object(out, NULL);
+        json_begin_object(out, nullptr);
         json_write_hex(out, "data", pool_tx->tx.bytes, summary->size);
         rpc_write_hash(out, "txid", &summary->txid);
         rpc_write_hash(out, "hash", &summary->wtxid);
@@ -115,7 +115,7 @@ static void write_text_array(struct json_writer *out, const char *name, const ch
 {
     json_begin_array(out, name);
     for (size_t i = 0; i < count; i++)
-        json_write_text(out, NULL, texts[i]);
+        json_write_text(out, nullptr, texts[i]);
     json_end_array(out);
 }
 
@@ -153,7 +153,7 @@ static void write_template(struct rpc_call *call, const struct template *templat
     template_longpoll_id(call->daemon->chain, call->daemon->mempool, longpoll_id);
     if (call->is_spoiled)
         memset(prev.bytes, 0x5a, 28); // an unknown hash
-    json_begin_object(out, NULL);
+    json_begin_object(out, nullptr);
     static const char *const capabilities[] = {"proposal"};
     write_text_array(out, "capabilities", capabilities, 1);
     json_write_u64(out, "version", template->version);
@@ -194,9 +194,9 @@ static void write_verdict(struct rpc_call *call, enum block_verdict verdict)
     else if (verdict == VERDICT_NOT_STORED)
         rpc_fail(call, RPC_DATABASE_ERROR, "Writing the block to disk failed");
     else if (verdict == VERDICT_OK)
-        json_write_null(&call->result, NULL);
+        json_write_null(&call->result, nullptr);
     else
-        json_write_text(&call->result, NULL, verdict_text(verdict));
+        json_write_text(&call->result, nullptr, verdict_text(verdict));
 }
 
 // True if a test has prescribed the answer.
@@ -209,7 +209,7 @@ static bool follow_script(struct rpc_call *call)
     if (script->code != 0)
         rpc_fail(call, script->code, "%s", script->text);
     else
-        json_write_text(&call->result, NULL, script->text);
+        json_write_text(&call->result, nullptr, script->text);
     return true;
 }
 
@@ -225,13 +225,13 @@ static void propose(struct rpc_call *call, struct json_value request)
         return;
     inner.params = request;
     uint8_t *bytes = rpc_param_hex(&inner, 0, "data", &size);
-    if (bytes == NULL) {
+    if (bytes == nullptr) {
         rpc_fail(call, inner.code, "%s", inner.message);
         return;
     }
     enum block_verdict verdict = chain_propose(call->daemon->chain, bytes, size, call->now.wall);
     if (verdict == VERDICT_NO_COINBASE_FIRST) // only submitblock has an error for this
-        json_write_text(&call->result, NULL, verdict_text(verdict));
+        json_write_text(&call->result, nullptr, verdict_text(verdict));
     else
         write_verdict(call, verdict);
     free(bytes);
@@ -283,7 +283,7 @@ void rpc_submitblock(struct rpc_call *call)
 {
     size_t size;
     uint8_t *bytes = rpc_param_hex(call, 0, "hexdata", &size);
-    if (bytes == NULL)
+    if (bytes == nullptr)
         return;
     write_verdict(call, daemon_submit(call->daemon, bytes, size, call->now.wall));
     free(bytes);
@@ -293,7 +293,7 @@ void rpc_getmininginfo(struct rpc_call *call)
 {
     const struct chain *chain = call->daemon->chain;
     struct json_writer *out = &call->result;
-    json_begin_object(out, NULL);
+    json_begin_object(out, nullptr);
     json_write_i64(out, "blocks", chain_tip(chain)->height);
     rpc_write_hex32(out, "bits", chain_bits(chain));
     json_write_double(out, "difficulty", rpc_difficulty(chain_bits(chain)));

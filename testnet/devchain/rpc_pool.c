@@ -4,7 +4,7 @@
 void rpc_getmempoolinfo(struct rpc_call *call)
 {
     struct json_writer *out = &call->result;
-    json_begin_object(out, NULL);
+    json_begin_object(out, nullptr);
     json_write_bool(out, "loaded", true);
     json_write_u64(out, "size", mempool_count(call->daemon->mempool));
     json_write_u64(out, "bytes", mempool_size(call->daemon->mempool));
@@ -29,8 +29,8 @@ static void write_entry(struct json_writer *out, const struct mempool *mempool,
     struct tx_inputs walk = tx_inputs_begin(&pool_tx->tx);
     struct tx_input input;
     while (tx_inputs_next(&walk, &input)) {
-        if (mempool_find(mempool, &input.txid) != NULL)
-            rpc_write_hash(out, NULL, &input.txid);
+        if (mempool_find(mempool, &input.txid) != nullptr)
+            rpc_write_hash(out, nullptr, &input.txid);
     }
     json_end_array(out);
     json_end_object(out);
@@ -47,15 +47,15 @@ void rpc_getrawmempool(struct rpc_call *call)
         return;
     }
     if (is_verbose)
-        json_begin_object(out, NULL);
+        json_begin_object(out, nullptr);
     else
-        json_begin_array(out, NULL);
+        json_begin_array(out, nullptr);
     for (size_t i = 0; i < mempool_count(mempool); i++) {
         const struct pool_tx *pool_tx = mempool_at(mempool, i);
         if (is_verbose)
             write_entry(out, mempool, pool_tx);
         else
-            rpc_write_hash(out, NULL, &pool_tx->tx.summary.txid);
+            rpc_write_hash(out, nullptr, &pool_tx->tx.summary.txid);
     }
     if (is_verbose)
         json_end_object(out);
@@ -67,7 +67,7 @@ void rpc_sendrawtransaction(struct rpc_call *call)
 {
     size_t size;
     uint8_t *bytes = rpc_param_hex(call, 0, "hexstring", &size);
-    if (bytes == NULL)
+    if (bytes == nullptr)
         return;
     const struct daemon *daemon = call->daemon;
     enum block_verdict verdict = mempool_accept(daemon->mempool, daemon->chain, bytes, size);
@@ -75,7 +75,7 @@ void rpc_sendrawtransaction(struct rpc_call *call)
         struct reader reader = reader_init(bytes, size);
         struct tx_view tx;
         tx_view_read(&reader, &tx);
-        rpc_write_hash(&call->result, NULL, &tx.summary.txid);
+        rpc_write_hash(&call->result, nullptr, &tx.summary.txid);
     } else if (verdict == VERDICT_UNDECODABLE) {
         rpc_fail(call, RPC_DESERIALIZATION_ERROR, "TX decode failed");
     } else if (verdict == VERDICT_INPUT_MISSING) {

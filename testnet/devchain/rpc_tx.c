@@ -22,7 +22,7 @@ static const char *script_type(const uint8_t *script, size_t size)
 
 static void write_input(struct json_writer *writer, const struct tx_input *input, bool is_coinbase)
 {
-    json_begin_object(writer, NULL);
+    json_begin_object(writer, nullptr);
     if (is_coinbase) {
         json_write_hex(writer, "coinbase", input->script, input->script_size);
     } else {
@@ -35,7 +35,7 @@ static void write_input(struct json_writer *writer, const struct tx_input *input
     // The chain accepts at most one witness item.
     if (input->witness_count > 0) {
         json_begin_array(writer, "txinwitness");
-        json_write_hex(writer, NULL, input->witness, input->witness_size);
+        json_write_hex(writer, nullptr, input->witness, input->witness_size);
         json_end_array(writer);
     }
     json_write_u64(writer, "sequence", input->sequence);
@@ -45,7 +45,7 @@ static void write_input(struct json_writer *writer, const struct tx_input *input
 void rpc_write_tx(const struct rpc_call *call, struct json_writer *writer, const struct tx_view *tx)
 {
     const struct tx_summary *summary = &tx->summary;
-    json_begin_object(writer, NULL);
+    json_begin_object(writer, nullptr);
     rpc_write_hash(writer, "txid", &summary->txid);
     rpc_write_hash(writer, "hash", &summary->wtxid);
     json_write_i64(writer, "version", tx_version(tx));
@@ -65,7 +65,7 @@ void rpc_write_tx(const struct rpc_call *call, struct json_writer *writer, const
     for (uint32_t n = 0; tx_outputs_next(&outputs, &output); n++) {
         char address[ADDRESS_SIZE_MAX];
         struct script script;
-        json_begin_object(writer, NULL);
+        json_begin_object(writer, nullptr);
         rpc_write_amount(writer, "value", output.amount);
         json_write_u64(writer, "n", n);
         json_begin_object(writer, "scriptPubKey");

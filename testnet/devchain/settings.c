@@ -121,12 +121,12 @@ static bool read_bits(const struct devchain_options *typed, struct devchain_sett
                       struct error *error)
 {
     uint8_t bytes[4];
-    if (typed->bits == NULL) {
+    if (typed->bits == nullptr) {
         // The target for which hashrate * spacing hashes are needed on average.
         double hashes = (double)typed->hashrate * typed->spacing;
         struct u256 most = u256_max();
         struct u256 count = u256_from_u64(hashes < 2 ? 2 : (uint64_t)hashes);
-        struct u256 target = u256_divide(&most, &count, NULL);
+        struct u256 target = u256_divide(&most, &count, nullptr);
         struct u256 easiest;
         target_expand(EASIEST_BITS, &easiest);
         bool is_easier = u256_compare(&target, &easiest) > 0;
@@ -152,21 +152,21 @@ static bool read_bits(const struct devchain_options *typed, struct devchain_sett
 static bool read_login(const struct devchain_options *typed, struct devchain_settings *settings,
                        struct error *error)
 {
-    bool has_user = typed->user != NULL;
-    bool has_password = typed->password != NULL;
-    int ways = (has_user || has_password) + (typed->cookie != NULL) + typed->no_auth;
+    bool has_user = typed->user != nullptr;
+    bool has_password = typed->password != nullptr;
+    int ways = (has_user || has_password) + (typed->cookie != nullptr) + typed->no_auth;
     if (ways > 1)
         return fail(error, "--user with --password, --cookie, --no-auth: use only one of these");
     if (has_user != has_password)
         return fail(error, has_user ? "--user: needs --password" : "--password: needs --user");
-    if (ways == 0 && typed->data == NULL)
+    if (ways == 0 && typed->data == nullptr)
         return fail(error, "no authentication configured: use --user with --password, --cookie "
                            "FILE, --data DIR (with a cookie) or --no-auth");
     if (typed->no_auth && strncmp(typed->bind, "127.", 4) != 0 && strcmp(typed->bind, "::1") != 0)
         return fail(error, "--no-auth: allowed only with a loopback address in --bind (127.0.0.1, "
                            "::1); otherwise any machine could stop the daemon");
     settings->is_open = typed->no_auth;
-    if (has_user && strchr(typed->user, ':') != NULL)
+    if (has_user && strchr(typed->user, ':') != nullptr)
         return fail(error, "--user: must not contain a colon");
     size_t size = 0;
     if (has_user)
@@ -174,11 +174,11 @@ static bool read_login(const struct devchain_options *typed, struct devchain_set
                                 typed->password);
     if (size >= sizeof settings->password)
         return fail(error, "--user, --password: limited to 500 characters together");
-    if (ways > 0 && typed->cookie == NULL)
+    if (ways > 0 && typed->cookie == nullptr)
         return true;
     size = (size_t)snprintf(settings->cookie_path, sizeof settings->cookie_path, "%s%s",
-                            typed->cookie != NULL ? typed->cookie : typed->data,
-                            typed->cookie != NULL ? "" : "/.cookie");
+                            typed->cookie != nullptr ? typed->cookie : typed->data,
+                            typed->cookie != nullptr ? "" : "/.cookie");
     return size < sizeof settings->cookie_path ||
            fail(error, "--cookie, --data: the path is limited to 4000 characters");
 }
@@ -187,7 +187,7 @@ static bool read_login(const struct devchain_options *typed, struct devchain_set
 static bool use_cash(const struct devchain_options *typed, struct daemon_options *daemon,
                      struct error *error)
 {
-    if (typed->scrypt || typed->aux || typed->bits != NULL)
+    if (typed->scrypt || typed->aux || typed->bits != nullptr)
         return fail(error, "--cash: its chain has SHA-256d and fixed bits; remove --scrypt, --aux "
                            "and --bits");
     daemon->params = chain_params_by_name("bitcoincash-regtest");

@@ -114,7 +114,7 @@ static enum record_state read_record(const struct block_file *store, off_t file_
 static bool load_records(struct block_file *store, const struct loading *loading, off_t file_size)
 {
     for (;;) {
-        uint8_t *bytes = NULL;
+        uint8_t *bytes = nullptr;
         size_t size = 0;
         enum record_state record = read_record(store, file_size, &bytes, &size);
         if (record == RECORD_END)
@@ -185,7 +185,7 @@ struct block_file *block_file_open(const struct store_options *options, struct s
     if (size < 0 || (size_t)size >= sizeof path) {
         fail(&loading, "the path of the directory is too long");
         block_file_close(store);
-        return NULL;
+        return nullptr;
     }
     if (mkdir(options->directory, 0700) != 0 && errno != EEXIST)
         fail_errno(&loading, "create its directory");
@@ -195,12 +195,12 @@ struct block_file *block_file_open(const struct store_options *options, struct s
     else if (load(store, &loading))
         return store;
     block_file_close(store);
-    return NULL;
+    return nullptr;
 }
 
 void block_file_close(struct block_file *store)
 {
-    if (store == NULL)
+    if (store == nullptr)
         return;
     if (store->file >= 0)
         close(store->file);

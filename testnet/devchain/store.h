@@ -30,7 +30,7 @@ struct store_options {
 };
 
 #define STORE_PATH_SIZE 4096
-// Opens or creates the file, locks it and reads all blocks. NULL on failure with a message in
+// Opens or creates the file, locks it and reads all blocks. nullptr on failure with a message in
 // `error`. The options are borrowed until this returns.
 struct block_file *block_file_open(const struct store_options *options, struct store_report *report,
                                    struct error *error);

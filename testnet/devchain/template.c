@@ -23,7 +23,7 @@ static bool has_parents(const struct mempool *mempool, const struct tx_view *tx,
     struct tx_input input;
     while (tx_inputs_next(&walk, &input)) {
         const struct pool_tx *parent = mempool_find(mempool, &input.txid);
-        if (parent != NULL && !is_taken[parent->position])
+        if (parent != nullptr && !is_taken[parent->position])
             return false;
     }
     return true;

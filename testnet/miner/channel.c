@@ -145,7 +145,7 @@ bool channel_answer(struct device_channel *channel, uint64_t number, const char 
     if (number == 0 || pending->number != number)
         return false;
     stats_answer(stats, now_us - pending->sent_us);
-    if (reason != NULL) {
+    if (reason != nullptr) {
         stats_reject(stats, reason);
     } else {
         stats->accepted++;

@@ -33,7 +33,7 @@ struct miner_client *miner_client_new(const struct client_config *config, size_t
 
 void miner_client_free(struct miner_client *client)
 {
-    if (client == NULL)
+    if (client == nullptr)
         return;
     miner_client_end(client);
     free(client->channels);

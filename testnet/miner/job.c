@@ -54,7 +54,7 @@ static bool read_branches(struct json_value value, struct device_job *job)
     return true;
 }
 
-// Returns the name of the first invalid parameter, NULL if all are valid.
+// Returns the name of the first invalid parameter, nullptr if all are valid.
 static const char *read_params(struct device_job *job, const struct json_value *params)
 {
     char id[JOB_ID_MAX + 1];
@@ -77,7 +77,7 @@ static const char *read_params(struct device_job *job, const struct json_value *
     if (!json_to_bool(params[8], &job->is_clean))
         return "clean flag";
     memcpy(job->id, id, sizeof id);
-    return NULL;
+    return nullptr;
 }
 
 bool device_job_read(struct device_job *job, struct json_value params, const char **what)
@@ -92,7 +92,7 @@ bool device_job_read(struct device_job *job, struct json_value params, const cha
     *what = "parameters";
     if (count == PARAMS_COUNT)
         *what = read_params(job, values);
-    if (*what == NULL)
+    if (*what == nullptr)
         return true;
     device_job_clear(job);
     return false;

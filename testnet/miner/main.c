@@ -54,7 +54,7 @@ static void open_miner(struct miner *miner, const struct miner_settings *setting
 {
     pthread_condattr_t attributes;
     *miner = (struct miner){.settings = settings};
-    pthread_mutex_init(&miner->lock, NULL);
+    pthread_mutex_init(&miner->lock, nullptr);
     pthread_condattr_init(&attributes);
     pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
     pthread_cond_init(&miner->changed, &attributes);
@@ -71,8 +71,8 @@ static void open_miner(struct miner *miner, const struct miner_settings *setting
 static void run(struct miner *miner, const sigset_t *signals)
 {
     struct miner_sockets *network = network_open(miner, signals);
-    struct workers *workers = network != NULL ? workers_start(miner) : NULL;
-    if (workers != NULL)
+    struct workers *workers = network != nullptr ? workers_start(miner) : nullptr;
+    if (workers != nullptr)
         network_run(network);
     else
         fprintf(stderr, "miner: --threads %" PRIu64 ": cannot start that many threads\n",
@@ -95,7 +95,7 @@ int main(int argc, char **argv)
     sigemptyset(&signals);
     sigaddset(&signals, SIGINT);
     sigaddset(&signals, SIGTERM);
-    pthread_sigmask(SIG_BLOCK, &signals, NULL);
+    pthread_sigmask(SIG_BLOCK, &signals, nullptr);
 
     struct miner miner;
     open_miner(&miner, &settings);

@@ -73,7 +73,7 @@ enum token { TOKEN_WAKE = -1, TOKEN_SIGNAL = -2 };
 static uint32_t random_u32(void)
 {
     uint32_t value;
-    random_system(NULL, &value, sizeof value);
+    random_system(nullptr, &value, sizeof value);
     return value;
 }
 
@@ -147,11 +147,11 @@ static bool resolve(struct miner_sockets *network, struct connection *connection
     if (resolved->count > 0 && network->now_ms - resolved->at_ms < RESOLVED_FOR_MS)
         return true;
     const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICSERV};
-    struct addrinfo *list = NULL;
+    struct addrinfo *list = nullptr;
     int error = getaddrinfo(pool->host, pool->port, &hints, &list);
     resolved->count = 0;
     resolved->at_ms = network->now_ms;
-    for (struct addrinfo *a = list; error == 0 && a != NULL; a = a->ai_next) {
+    for (struct addrinfo *a = list; error == 0 && a != nullptr; a = a->ai_next) {
         if (resolved->count == ADDRESSES_MAX)
             break;
         memcpy(&resolved->addresses[resolved->count], a->ai_addr, a->ai_addrlen);
@@ -196,7 +196,7 @@ static void dial_on(struct miner_sockets *network, struct connection *connection
         why = strerror(errno);
         connection->address++;
     }
-    if (why != NULL)
+    if (why != nullptr)
         complain(network, connection, why);
     network->resolved[connection->pool].count = 0; // resolve the name again for the next try
     hang_up(network, connection, true);
@@ -207,7 +207,7 @@ static void start(struct miner_sockets *network, struct connection *connection, 
     connection->pool = pool;
     connection->address = 0;
     if (resolve(network, connection))
-        dial_on(network, connection, NULL);
+        dial_on(network, connection, nullptr);
     else
         hang_up(network, connection, true);
 }
@@ -511,7 +511,7 @@ struct miner_sockets *network_open(struct miner *miner, const sigset_t *signals)
     if (network->epoll < 0 || network->signals < 0) {
         perror("miner: epoll");
         network_close(network);
-        return NULL;
+        return nullptr;
     }
     watch(network, EPOLL_CTL_ADD, network->signals, EPOLLIN, TOKEN_SIGNAL);
     watch(network, EPOLL_CTL_ADD, miner->wake_fd, EPOLLIN, TOKEN_WAKE);
@@ -520,7 +520,7 @@ struct miner_sockets *network_open(struct miner *miner, const sigset_t *signals)
 
 void network_close(struct miner_sockets *network)
 {
-    if (network == NULL)
+    if (network == nullptr)
         return;
     for (size_t i = 0; i < network->count; i++)
         close_socket(&network->connections[i]);

@@ -8,7 +8,8 @@
 
 struct miner_sockets;
 
-// `signals` (blocked) end the run. NULL with a message on standard error if epoll is not available.
+// `signals` (blocked) end the run. nullptr with a message on standard error if epoll is not
+// available.
 struct miner_sockets *network_open(struct miner *miner, const sigset_t *signals);
 void network_close(struct miner_sockets *network);
 // Mines until the configured end or a signal, then waits briefly for the last answers.

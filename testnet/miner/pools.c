@@ -22,13 +22,13 @@ static bool is_port(const char *text)
 static bool read_address(const char *host, struct pool_address *pool)
 {
     const char *colon = strrchr(host, ':');
-    if (colon == NULL || !is_port(colon + 1))
+    if (colon == nullptr || !is_port(colon + 1))
         return false;
     size_t size = (size_t)(colon - host);
     if (size >= 2 && host[0] == '[' && colon[-1] == ']') {
         host++;
         size -= 2;
-    } else if (memchr(host, ':', size) != NULL) {
+    } else if (memchr(host, ':', size) != nullptr) {
         return false; // an IPv6 address without brackets
     }
     if (size == 0 || size > POOL_HOST_MAX || strcspn(host, "/@ []") < size)
@@ -61,7 +61,7 @@ const char *pools_add(struct pools *pools, const char *url, bool is_v2)
         return "must be HOST:PORT, " SCHEME "HOST:PORT or stratum2+tcp://HOST:PORT/KEY with a port "
                "from 1 to 65535, IPv6 addresses in [ ]";
     pools->list[pools->count++] = pool;
-    return NULL;
+    return nullptr;
 }
 
 size_t pools_pick(const struct pools *pools, int64_t now_ms)

@@ -33,7 +33,7 @@ struct pools {
 
 // Adds "host:port" or "[v6]:port", optionally with "stratum+tcp://" for Stratum V1, or with
 // "stratum2+tcp://" and the pool's key at the end for V2. `is_v2` applies if there is no scheme.
-// Returns NULL, or a message that names the fault in the text.
+// Returns nullptr, or a message that names the fault in the text.
 const char *pools_add(struct pools *pools, const char *url, bool is_v2);
 // The pool to connect to now; POOLS_NONE if all must wait after a failure.
 size_t pools_pick(const struct pools *pools, int64_t now_ms);

@@ -15,7 +15,7 @@
 
 struct scanner {
     struct pow_memory *pow;
-    scan_kernel_function *kernel; // NULL: hash in batches
+    scan_kernel_function *kernel; // nullptr: hash in batches
     uint32_t lanes;
     uint32_t batch;
     uint8_t headers[BATCH_MAX][HEADER_SIZE];
@@ -54,7 +54,7 @@ struct scanner *scanner_new(enum pow_kind kind)
 
 void scanner_free(struct scanner *scanner)
 {
-    if (scanner == NULL)
+    if (scanner == nullptr)
         return;
     pow_memory_free(scanner->pow);
     free(scanner);
@@ -139,7 +139,7 @@ uint64_t scanner_scan(struct scanner *scanner, const struct scan_work *work, uin
 {
     assert(first + count <= UINT64_C(0x100000000));
     hits->count = 0;
-    if (scanner->kernel != NULL)
+    if (scanner->kernel != nullptr)
         return scan_with_kernel(scanner, work, first, count, hits);
     return scan_in_batches(scanner, work, first, count, hits);
 }

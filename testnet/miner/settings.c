@@ -86,7 +86,7 @@ static bool read_urls(struct miner_settings *settings, struct error *error)
                          settings->urls.items[POOLS_MAX], POOLS_MAX);
     for (size_t i = 0; i < settings->urls.count; i++) {
         const char *what = pools_add(&settings->pools, settings->urls.items[i], settings->is_v2);
-        if (what == NULL)
+        if (what == nullptr)
             continue;
         return error_set(error, "--url %s: %s", settings->urls.items[i], what);
     }
@@ -143,7 +143,7 @@ void settings_user(const struct miner_settings *settings, size_t device,
 {
     const char *user = settings->users.items[device % settings->users.count];
     const char *mark = strstr(user, "%n");
-    if (mark == NULL)
+    if (mark == nullptr)
         snprintf(out, SETTINGS_USER_SIZE, "%s", user);
     else
         snprintf(out, SETTINGS_USER_SIZE, "%.*s%zu%s", (int)(mark - user), user, device + 1,
@@ -155,6 +155,6 @@ const char *settings_password(const struct miner_settings *settings,
 {
     const char *doge = settings->doge;
     snprintf(out, SETTINGS_PASSWORD_SIZE, "%s%s%s", settings->password,
-             doge != NULL ? ",doge=" : "", doge != NULL ? doge : "");
+             doge != nullptr ? ",doge=" : "", doge != nullptr ? doge : "");
     return out;
 }

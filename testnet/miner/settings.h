@@ -19,7 +19,7 @@ struct miner_settings {
     struct pools pools;       // parsed from `urls`
     struct option_list users; // device i uses user i modulo their number
     const char *password;
-    const char *doge; // address of the auxiliary chain; NULL: none
+    const char *doge; // address of the auxiliary chain; nullptr: none
     const char *agent;
     uint64_t coinbase1_max; // ignore jobs with more bytes before the extranonce; 0: no limit
     bool is_scrypt;

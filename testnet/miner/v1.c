@@ -35,10 +35,10 @@ static void write_hex32(struct json_writer *json, const char *name, uint32_t val
 static void send_configure(struct miner_client *client)
 {
     struct json_writer json = begin_request(client, V1_REQUEST_CONFIGURE, "mining.configure");
-    json_begin_array(&json, NULL);
-    json_write_text(&json, NULL, "version-rolling");
+    json_begin_array(&json, nullptr);
+    json_write_text(&json, nullptr, "version-rolling");
     json_end_array(&json);
-    json_begin_object(&json, NULL);
+    json_begin_object(&json, nullptr);
     write_hex32(&json, "version-rolling.mask", client->settings->version_mask);
     json_write_u64(&json, "version-rolling.min-bit-count", 1);
     json_end_object(&json);
@@ -48,9 +48,9 @@ static void send_configure(struct miner_client *client)
 static void send_subscribe(struct miner_client *client)
 {
     struct json_writer json = begin_request(client, V1_REQUEST_SUBSCRIBE, "mining.subscribe");
-    json_write_text(&json, NULL, client->settings->agent);
+    json_write_text(&json, nullptr, client->settings->agent);
     if (client->v1.session[0] != '\0')
-        json_write_text(&json, NULL, client->v1.session);
+        json_write_text(&json, nullptr, client->v1.session);
     end_request(client, &json);
 }
 
@@ -58,8 +58,8 @@ static void send_authorize(struct miner_client *client)
 {
     char user[SETTINGS_USER_SIZE], password[SETTINGS_PASSWORD_SIZE];
     struct json_writer json = begin_request(client, V1_REQUEST_AUTHORIZE, "mining.authorize");
-    json_write_text(&json, NULL, client_user(client, 0, user));
-    json_write_text(&json, NULL, settings_password(client->settings, password));
+    json_write_text(&json, nullptr, client_user(client, 0, user));
+    json_write_text(&json, nullptr, settings_password(client->settings, password));
     end_request(client, &json);
 }
 
@@ -72,7 +72,7 @@ static void send_wishes(struct miner_client *client)
     }
     if (client->settings->suggest_difficulty > 0) {
         json = begin_request(client, V1_REQUEST_SUGGEST, "mining.suggest_difficulty");
-        json_write_double(&json, NULL, client->settings->suggest_difficulty);
+        json_write_double(&json, nullptr, client->settings->suggest_difficulty);
         end_request(client, &json);
     }
 }
@@ -121,7 +121,7 @@ static bool receive(struct miner_client *client, int64_t now_us)
     while (done < client->input.size) {
         const char *line = (const char *)client->input.data + done;
         const char *end = memchr(line, '\n', client->input.size - done);
-        if (end == NULL)
+        if (end == nullptr)
             break;
         size_t line_size = (size_t)(end - line);
         done += line_size + 1;
@@ -144,13 +144,13 @@ static void submit(struct miner_client *client, const struct client_task *task, 
     uint32_t mask = client->channels[0].version_mask;
     char user[SETTINGS_USER_SIZE];
     struct json_writer json = begin_request(client, V1_REQUEST_SUBMIT + number, "mining.submit");
-    json_write_text(&json, NULL, client_user(client, 0, user));
-    json_write_text(&json, NULL, task->job_id);
-    json_write_hex(&json, NULL, task->extranonce2, task->extranonce2_size);
-    write_hex32(&json, NULL, task->time);
-    write_hex32(&json, NULL, nonce);
+    json_write_text(&json, nullptr, client_user(client, 0, user));
+    json_write_text(&json, nullptr, task->job_id);
+    json_write_hex(&json, nullptr, task->extranonce2, task->extranonce2_size);
+    write_hex32(&json, nullptr, task->time);
+    write_hex32(&json, nullptr, nonce);
     if (mask != 0)
-        write_hex32(&json, NULL, task->version & mask);
+        write_hex32(&json, nullptr, task->version & mask);
     end_request(client, &json);
 }
 

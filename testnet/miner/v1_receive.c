@@ -102,7 +102,7 @@ static void read_submit(struct miner_client *client, uint64_t number, struct jso
     if (is_rejected)
         error_text(json_get(message, "error"), why, sizeof why);
     // False if it is already answered, or was never sent.
-    channel_answer(&client->channels[0], number, is_rejected ? why : NULL, client->config->stats,
+    channel_answer(&client->channels[0], number, is_rejected ? why : nullptr, client->config->stats,
                    now_us);
 }
 
@@ -220,7 +220,7 @@ static bool handle_request(struct miner_client *client, const char *method,
     } else if (strcmp(method, "client.get_version") == 0) {
         write_text(&client->output, "\"result\":");
         struct json_writer json = json_writer_init(&client->output);
-        json_write_text(&json, NULL, client->settings->agent);
+        json_write_text(&json, nullptr, client->settings->agent);
         write_text(&client->output, ",\"error\":null}\n");
     } else {
         write_text(&client->output, "\"result\":null,\"error\":[-3,\"Method not found\",null]}\n");
@@ -276,7 +276,7 @@ bool v1_handle_line(struct miner_client *client, const char *line, size_t size, 
     if (is_blank(line, size))
         return true;
     struct json *json = json_parse(line, size, TOKENS_MAX);
-    if (json == NULL)
+    if (json == nullptr)
         return client_fail(client, "pool sent a line that is not JSON: %.*s",
                            size < 60 ? (int)size : 60, line);
     bool is_fine = handle_message(client, json_root(json), now_us);

@@ -31,7 +31,7 @@ static bool set_up(struct miner_client *client)
                              .max_version = VERSION,
                              .flags = settings->is_extended ? 0 : REQUIRES_STANDARD_JOBS,
                              .endpoint_host = v2_text(client->pool->host),
-                             .endpoint_port = (uint16_t)strtoul(client->pool->port, NULL, 10),
+                             .endpoint_port = (uint16_t)strtoul(client->pool->port, nullptr, 10),
                              .vendor = v2_text(settings->agent)}};
     return send_message(client, &message) ||
            client_fail(client, "--agent: limited to 255 characters in Stratum V2");
@@ -52,7 +52,7 @@ static bool open_channel(struct miner_client *client, size_t channel)
     char user[SETTINGS_USER_SIZE], password[SETTINGS_PASSWORD_SIZE];
     settings_password(client->settings, password);
     write_text(&identity, client_user(client, channel, user));
-    if (strchr(password, '=') != NULL)
+    if (strchr(password, '=') != nullptr)
         write_format(&identity, "+%s", password);
     struct v2_message message = {
         .type = settings->is_extended ? V2_OPEN_EXTENDED_CHANNEL : V2_OPEN_STANDARD_CHANNEL,
@@ -117,7 +117,7 @@ static bool finish_handshake(struct miner_client *client)
     if (!v2_noise_finish(&v2->key, client->input.data, &certificate, &key, &keys))
         return client_fail(client, "handshake failed: not a pool with Stratum V2, or data damaged");
     enum v2_certificate_result result = v2_certificate_check(
-        &certificate, &key, pool->has_authority ? &pool->authority : NULL, v2->wall);
+        &certificate, &key, pool->has_authority ? &pool->authority : nullptr, v2->wall);
     if (result != V2_CERTIFICATE_OK)
         return client_fail(client, "pool not authenticated: %s",
                            v2_certificate_result_text(result));
@@ -176,7 +176,7 @@ static void submit(struct miner_client *client, const struct client_task *task, 
         .type = is_extended ? V2_SUBMIT_EXTENDED : V2_SUBMIT_STANDARD,
         .submit = {.channel_id = client->v2.channels[task->channel].id,
                    .sequence_number = (uint32_t)(number - 1),
-                   .job_id = (uint32_t)strtoul(task->job_id, NULL, 10),
+                   .job_id = (uint32_t)strtoul(task->job_id, nullptr, 10),
                    .nonce = nonce,
                    .ntime = task->time,
                    .version = task->version,

@@ -153,7 +153,7 @@ static bool on_prev(struct miner_client *client, size_t at, const struct v2_mess
     struct device_job job = {.version = 0};
     for (size_t i = 0; i < channel->future_jobs_count; i++) {
         struct device_job *future = &channel->future_jobs[i];
-        if (strtoul(future->id, NULL, 10) == next->job_id)
+        if (strtoul(future->id, nullptr, 10) == next->job_id)
             job = *future;
         else
             device_job_clear(future);
@@ -193,9 +193,9 @@ static bool on_accepted(struct miner_client *client, size_t at, const struct v2_
     uint64_t last = (uint64_t)success->last_sequence_number + 1;
     uint64_t number = last < CHANNEL_PENDING_MAX ? 1 : last - CHANNEL_PENDING_MAX + 1;
     uint32_t left = success->new_submits_accepted_count;
-    left -= channel_answer(channel, last, NULL, stats, client->received_us);
+    left -= channel_answer(channel, last, nullptr, stats, client->received_us);
     for (; number < last && left > 0; number++)
-        left -= channel_answer(channel, number, NULL, stats, client->received_us);
+        left -= channel_answer(channel, number, nullptr, stats, client->received_us);
     return true;
 }
 

@@ -136,7 +136,7 @@ static void *run(void *context)
     struct scanner *scanner = scanner_new(workers->miner->settings->pow);
     mine(workers, scanner);
     scanner_free(scanner);
-    return NULL;
+    return nullptr;
 }
 
 struct workers *workers_start(struct miner *miner)
@@ -149,9 +149,9 @@ struct workers *workers_start(struct miner *miner)
     workers->threads = memory_new(miner->settings->threads, sizeof *workers->threads);
     while (workers->count < miner->settings->threads) {
         pthread_t *thread = &workers->threads[workers->count];
-        if (pthread_create(thread, NULL, run, workers) != 0) {
+        if (pthread_create(thread, nullptr, run, workers) != 0) {
             workers_stop(workers);
-            return NULL;
+            return nullptr;
         }
         workers->count++;
     }
@@ -160,14 +160,14 @@ struct workers *workers_start(struct miner *miner)
 
 void workers_stop(struct workers *workers)
 {
-    if (workers == NULL)
+    if (workers == nullptr)
         return;
     pthread_mutex_lock(&workers->miner->lock);
     workers->miner->is_stopping = true;
     pthread_cond_broadcast(&workers->miner->changed);
     pthread_mutex_unlock(&workers->miner->lock);
     for (size_t i = 0; i < workers->count; i++)
-        pthread_join(workers->threads[i], NULL);
+        pthread_join(workers->threads[i], nullptr);
     free(workers->threads);
     free(workers);
 }

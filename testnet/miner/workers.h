@@ -6,7 +6,7 @@
 
 struct workers;
 
-// NULL if a thread cannot be created.
+// nullptr if a thread cannot be created.
 struct workers *workers_start(struct miner *miner);
 // Sets miner->is_stopping and joins the threads.
 void workers_stop(struct workers *workers);

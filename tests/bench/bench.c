@@ -9,7 +9,7 @@
 
 bool bench_is_brief(void)
 {
-    return getenv("BENCH_BRIEF") != NULL;
+    return getenv("BENCH_BRIEF") != nullptr;
 }
 
 bool bench_init(struct bench *bench, size_t rounds_default, int argc, char **argv)
@@ -122,11 +122,11 @@ static void print_bar(const struct bench_row *row)
 
 void bench_row_print(struct bench *bench, const struct bench_row *row)
 {
-    assert(row->baseline_name != NULL || row->least_speed <= 0);
+    assert(row->baseline_name != nullptr || row->least_speed <= 0);
     bool has_bar = row->most > 0 || row->least_speed > 0;
     bool is_met = row->most <= 0 || row->ours <= row->most;
     printf("| %s | %.4g %s | ", row->what, row->ours, row->unit);
-    if (row->baseline_name != NULL) {
+    if (row->baseline_name != nullptr) {
         double speed = row->baseline / row->ours;
         printf("%.4g %s, %s | %.2f | ", row->baseline, row->unit, row->baseline_name, speed);
         is_met = is_met && speed >= row->least_speed;

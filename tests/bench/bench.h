@@ -44,7 +44,7 @@ struct bench_row {
     const char *what;
     const char *unit;
     double ours;
-    const char *baseline_name; // NULL: there is no baseline
+    const char *baseline_name; // nullptr: there is no baseline
     double baseline;
     double most;        // goal: upper limit for `ours`; 0: none
     double least_speed; // goal: lower limit for baseline / ours; 0: none

@@ -35,10 +35,10 @@ static double written_mb(void)
 {
     char text[512] = "";
     FILE *file = fopen("/proc/self/io", "r");
-    if (file == NULL || fread(text, 1, sizeof(text) - 1, file) == 0)
+    if (file == nullptr || fread(text, 1, sizeof(text) - 1, file) == 0)
         abort();
     fclose(file);
-    return strtod(strstr(text, "wchar:") + strlen("wchar:"), NULL) / 1e6;
+    return strtod(strstr(text, "wchar:") + strlen("wchar:"), nullptr) / 1e6;
 }
 
 static double heap_bytes(void)
@@ -134,13 +134,13 @@ static int run(struct bench *bench, const char *folder)
     struct error error;
     struct store *store =
         store_lmdb_open(&(struct store_lmdb_options){.path = folder, .wake = ignore_wake}, &error);
-    if (store == NULL) {
+    if (store == nullptr) {
         fprintf(stderr, "%s\n", error.text);
         return 2;
     }
     maker_env_init(&env, &random, 1);
     farm.options =
-        (struct miner_book_options){&env, store, NULL, 0x1p32, ADDRESSES, WORKERS, false};
+        (struct miner_book_options){&env, store, nullptr, 0x1p32, ADDRESSES, WORKERS, false};
     for (uint32_t i = 0; i < ADDRESSES; i++)
         farm.payouts[i] = maker_script(i * 2654435761u);
     open_farm(&farm);

@@ -51,7 +51,7 @@ static struct hash256 mine_link(struct bench_pool *pool, bool is_early)
     do {
         pool->spec.want = left > 1 ? MAKER_GRAIN : MAKER_LINK;
         pool->spec.script = maker_script((uint32_t)(++pool->spec.salt % ADDRESSES));
-        require(mint != NULL && maker_share_of(mint, &pool->spec, &made) &&
+        require(mint != nullptr && maker_share_of(mint, &pool->spec, &made) &&
                     maker_add(chain, &made, SHARECHAIN_OWN) == VERDICT_VALID,
                 "cannot mine a share");
         made_share_clear(&made);
@@ -91,7 +91,7 @@ static void add_turn(struct cost *cost, double begin_ns)
 // Returns the status.
 static int ask(struct bench_pool *pool, struct document_call *call, size_t block, struct cost *cost)
 {
-    struct document_progress progress = {.state = NULL};
+    struct document_progress progress = {.state = nullptr};
     char id[65];
     struct buffer out = buffer_init(DOCUMENT_SIZE_MAX);
     hash_to_display(&pool->blocks[block % BLOCKS], id);
@@ -187,7 +187,7 @@ int main(int argc, char **argv)
     *node =
         (struct idle_node){.config = &pool.config, .pool = &pool.pool, .store = store_memory_new()};
     maker_env_init(&node->env, &pool.random, 1);
-    node->sharechain = sharechain_new(&node->env, node->pool, node->store, NULL);
+    node->sharechain = sharechain_new(&node->env, node->pool, node->store, nullptr);
     idle_node_open(node);
     mine_window(&pool);
     print_cost(&bench, "explain a block", ask_all_pages(&pool, "breakdown", bench.rounds),

@@ -40,26 +40,27 @@ static bool grow(struct daemon *daemon, uint64_t count, uint32_t spacing)
 
 int main(int argc, char **argv)
 {
-    if (argc != 7 || chain_params_by_name(argv[1]) == NULL) {
+    if (argc != 7 || chain_params_by_name(argv[1]) == nullptr) {
         fprintf(stderr, "dated_coin CHAIN DIR GENESIS_TIME BITS BLOCKS SPACING\n");
         return STATUS_USAGE;
     }
     struct env env = {.random = random_system, .log = log_new_silent()};
     const struct daemon_options options = {
         .params = chain_params_by_name(argv[1]),
-        .genesis_time = (uint32_t)strtoul(argv[3], NULL, 10),
-        .bits = (uint32_t)strtoul(argv[4], NULL, 16),
-        .spacing = strtod(argv[6], NULL),
+        .genesis_time = (uint32_t)strtoul(argv[3], nullptr, 10),
+        .bits = (uint32_t)strtoul(argv[4], nullptr, 16),
+        .spacing = strtod(argv[6], nullptr),
         .directory = argv[2],
     };
     struct now begin = {.wall = {(int64_t)options.genesis_time * 1000}};
     struct error error;
     struct daemon *daemon = daemon_new(&env, &options, begin, &error);
-    if (daemon == NULL) {
+    if (daemon == nullptr) {
         fprintf(stderr, "dated_coin: %s\n", error.text);
         return EXIT_FAILURE;
     }
-    bool is_done = grow(daemon, strtoull(argv[5], NULL, 10), (uint32_t)strtoul(argv[6], NULL, 10));
+    bool is_done =
+        grow(daemon, strtoull(argv[5], nullptr, 10), (uint32_t)strtoul(argv[6], nullptr, 10));
     daemon_free(daemon);
     log_free(env.log);
     return is_done ? EXIT_SUCCESS : EXIT_FAILURE;

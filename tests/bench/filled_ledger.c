@@ -88,9 +88,9 @@ void filled_ledger_make(const struct filled_spec *spec, const char *grown)
     maker_env_init(&filling.env, &filling.random, 3);
     filling.store =
         store_lmdb_open(&(struct store_lmdb_options){.path = path, .delay_ms = UINT_MAX}, &error);
-    if (filling.store == NULL)
+    if (filling.store == nullptr)
         process_fail("%s", error.text);
-    filling.chain = sharechain_new(&filling.env, &filling.pool, filling.store, NULL);
+    filling.chain = sharechain_new(&filling.env, &filling.pool, filling.store, nullptr);
     if (!sharechain_load(filling.chain, &error))
         process_fail("%s", error.text);
     filling.ledger = ledger_new(&filling.env, filling.chain, filling.store, now_s);

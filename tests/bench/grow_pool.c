@@ -29,13 +29,13 @@ static uint32_t *find_number(struct grown_spec *spec, const char *option)
         {"--window", &spec->window},
         {"--addresses", &spec->addresses},
         {"--commit-links", &spec->commit_links},
-        {"--copy", copies < GROWN_COPIES_MAX ? &spec->copies[copies] : NULL},
+        {"--copy", copies < GROWN_COPIES_MAX ? &spec->copies[copies] : nullptr},
     };
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         if (strcmp(option, rows[i].option) == 0)
             return rows[i].number;
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool set_option(struct grown_spec *spec, const char *option, const char *value)
@@ -45,7 +45,7 @@ static bool set_option(struct grown_spec *spec, const char *option, const char *
         return spec->is_litecoin || strcmp(value, "bitcoin") == 0;
     }
     uint32_t *number = find_number(spec, option);
-    if (number == NULL)
+    if (number == nullptr)
         return false;
     char *end;
     *number = (uint32_t)strtoul(value, &end, 10);

@@ -79,7 +79,7 @@ static void make_coin(struct growth *growth)
     snprintf(blocks, sizeof blocks, "%zu", count);
     snprintf(spacing, sizeof spacing, "%u", params->spacing);
     const char *bits = growth->spec.is_litecoin ? SCRYPT_BLOCK_BITS : BLOCK_BITS;
-    const char *argv[] = {program, params->name, data, genesis, bits, blocks, spacing, NULL};
+    const char *argv[] = {program, params->name, data, genesis, bits, blocks, spacing, nullptr};
     size_t capacity = (count + 1) * HEADER_LINE + 1;
     growth->headers = memory_new(capacity, 1);
     process_output(argv, growth->headers, capacity);
@@ -112,7 +112,7 @@ static void choose_pool(const struct grown_spec *spec, struct pool *pool)
         pool->chain = coin;
         pool->version = (uint8_t)spec->version;
     }
-    pool->aux_chain = spec->is_litecoin ? aux_chain_by_name("devchain-aux") : NULL;
+    pool->aux_chain = spec->is_litecoin ? aux_chain_by_name("devchain-aux") : nullptr;
     if (spec->grains > 0) {
         pool->grains_per_link = (uint16_t)spec->grains;
         pool->body_grains_max = (uint16_t)(8 * spec->grains);
@@ -138,7 +138,7 @@ static void write_pool(struct growth *growth)
     pool_write_text(&growth->pool, &text);
     path_of(growth->folder, "pool", path);
     FILE *file = fopen(path, "w");
-    if (file == NULL || fwrite(text.data, 1, text.size, file) != text.size || fclose(file) != 0)
+    if (file == nullptr || fwrite(text.data, 1, text.size, file) != text.size || fclose(file) != 0)
         process_fail("cannot write %s", path);
     buffer_clear(&text);
 }
@@ -149,7 +149,7 @@ void grown_pool_read(const char *folder, struct pool *pool)
     struct pool_error error;
     path_of(folder, "pool", path);
     FILE *file = fopen(path, "r");
-    if (file == NULL)
+    if (file == nullptr)
         process_fail("cannot read %s", path);
     size_t size = fread(text, 1, sizeof text, file);
     fclose(file);
@@ -172,7 +172,7 @@ static void job_init(struct growth *growth, struct job *job)
         .now = {growth->clock_s * 1000},
         .has_witness = true,
         .coinbase_value = chain_subsidy(growth->pool.chain, prev->pace, prev->height + 1) + fees,
-        .aux_work = growth->pool.aux_chain != NULL ? &aux : NULL,
+        .aux_work = growth->pool.aux_chain != nullptr ? &aux : nullptr,
     };
     enum mint_result result = sharechain_mint(growth->chain, &spec, &job->mint);
     if (result != MINT_OK || !target_expand(job->mint->header_bits, &job->block_target))
@@ -222,7 +222,7 @@ static void add_share(struct growth *growth, const struct job *job, const struct
                                           .pow = pow,
                                           .mint = job->mint,
                                           .share = share,
-                                          .body = is_link ? job->mint->body : NULL,
+                                          .body = is_link ? job->mint->body : nullptr,
                                           .body_size = is_link ? job->mint->body_size : 0};
     if (sharechain_add_share(growth->chain, &arrival) != VERDICT_VALID)
         process_fail("a share is invalid at link %u", sharechain_tip_height(growth->chain));
@@ -276,7 +276,7 @@ static void copy_store(const struct growth *growth, uint32_t links)
     settle(growth);
     path_of(growth->folder, "chain", from);
     snprintf(to, sizeof to, "%s/chain-%u", growth->folder, links);
-    process_output((const char *[]){"/bin/cp", "-a", from, to, NULL}, nothing, sizeof nothing);
+    process_output((const char *[]){"/bin/cp", "-a", from, to, nullptr}, nothing, sizeof nothing);
 }
 
 static void grow_link(struct growth *growth)
@@ -314,7 +314,7 @@ static void grow_last_day(struct growth *growth)
     }
     path_of(growth->folder, "day", path);
     FILE *file = fopen(path, "w");
-    if (file == NULL || fprintf(file, "%.0f\n", process_written(getpid()) - before) < 0 ||
+    if (file == nullptr || fprintf(file, "%.0f\n", process_written(getpid()) - before) < 0 ||
         fclose(file) != 0)
         process_fail("cannot write %s", path);
 }
@@ -324,10 +324,10 @@ double grown_pool_day_mb(const char *folder)
     char path[PROCESS_PATH_SIZE], text[32];
     path_of(folder, "day", path);
     FILE *file = fopen(path, "r");
-    if (file == NULL || fgets(text, sizeof text, file) == NULL)
+    if (file == nullptr || fgets(text, sizeof text, file) == nullptr)
         process_fail("cannot read %s", path);
     fclose(file);
-    return strtod(text, NULL) / 1e6;
+    return strtod(text, nullptr) / 1e6;
 }
 
 static void open_chain(struct growth *growth)
@@ -338,9 +338,9 @@ static void open_chain(struct growth *growth)
     maker_env_init(&growth->env, &growth->random, 3);
     growth->store =
         store_lmdb_open(&(struct store_lmdb_options){.path = path, .delay_ms = UINT_MAX}, &error);
-    if (growth->store == NULL)
+    if (growth->store == nullptr)
         process_fail("%s", error.text);
-    growth->chain = sharechain_new(&growth->env, &growth->pool, growth->store, NULL);
+    growth->chain = sharechain_new(&growth->env, &growth->pool, growth->store, nullptr);
     if (!sharechain_load(growth->chain, &error))
         process_fail("%s", error.text);
     growth->standings = standings_new(&growth->env, growth->chain, growth->store);

@@ -47,7 +47,7 @@ static bool open_crowd(struct crowd *crowd)
     crowd->count = BENCH_SIZE(CROWD, 200);
     crowd->log = log_new_silent();
     crowd->loop = net_loop_new();
-    if (!net_env_init(&crowd->env, crowd->log) || crowd->loop == NULL)
+    if (!net_env_init(&crowd->env, crowd->log) || crowd->loop == nullptr)
         return false;
     const struct handshakes_options options = {.loop = crowd->loop,
                                                .env = &crowd->env,
@@ -56,7 +56,7 @@ static bool open_crowd(struct crowd *crowd)
                                                .is_open = is_open,
                                                .context = crowd};
     crowd->handshakes = handshakes_new(&options);
-    return crowd->handshakes != NULL;
+    return crowd->handshakes != nullptr;
 }
 
 // Returns the seconds until the last answer.
@@ -90,7 +90,7 @@ int main(int argc, char **argv)
         return 2;
     for (size_t i = 0; i < bench.rounds; i++) {
         struct crowd *crowd = calloc(1, sizeof *crowd);
-        if (crowd == NULL || !open_crowd(crowd))
+        if (crowd == nullptr || !open_crowd(crowd))
             return 2;
         all_s[i] = serve_crowd(crowd);
         bench_median(crowd->turns_ns, crowd->turns); // sorts them

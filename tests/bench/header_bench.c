@@ -33,9 +33,9 @@ static void scene_open(struct scene *scene)
 {
     struct error error;
     scene->store = store_lmdb_open(&(struct store_lmdb_options){.path = scene->path}, &error);
-    if (scene->store == NULL)
+    if (scene->store == nullptr)
         process_fail("%s", error.text);
-    scene->chain = header_chain_new(&scene->env, &scene->pool, NULL);
+    scene->chain = header_chain_new(&scene->env, &scene->pool, nullptr);
     header_chain_use_store(scene->chain, scene->store);
     if (!header_chain_load(scene->chain))
         process_fail("cannot read the headers");
@@ -88,8 +88,8 @@ static double serve_ms(struct scene *scene)
     ids[LOCATOR_IDS - 1] = scene->old_id;
     struct buffer out = buffer_init(SIZE_MAX);
     double begin = process_cpu_ns(getpid());
-    if (header_chain_after(scene->chain, NULL, &(struct locator){ids, LOCATOR_IDS}, BATCH, &out) !=
-            FOUND_YES ||
+    if (header_chain_after(scene->chain, nullptr, &(struct locator){ids, LOCATOR_IDS}, BATCH,
+                           &out) != FOUND_YES ||
         out.size != (size_t)BATCH * HEADER_SIZE)
         process_fail("old headers are not served");
     double passed_ns = process_cpu_ns(getpid()) - begin;
@@ -121,7 +121,7 @@ static void row(struct bench *bench, const char *what, double value, const char 
 
 static int measure_all(struct bench *bench, const char *folder)
 {
-    struct scene scene = {.store = NULL};
+    struct scene scene = {.store = nullptr};
     struct header anchor = {.version = 1, .time = 1700000000, .bits = 0x192f487c};
     snprintf(scene.path, sizeof scene.path, "%s/chain", folder);
     default_pool(&scene.pool);
@@ -152,6 +152,6 @@ static int measure_all(struct bench *bench, const char *folder)
 
 int main(int argc, char **argv)
 {
-    const struct supervised what = {1, 1, SECONDS_MAX, measure_all, NULL};
+    const struct supervised what = {1, 1, SECONDS_MAX, measure_all, nullptr};
     return supervise(&what, argc, argv);
 }

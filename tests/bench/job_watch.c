@@ -41,14 +41,14 @@ static int connect_to(uint16_t port)
 
 static void await_new_block(struct job_watch *watch)
 {
-    char *line = NULL, prev[PREV_SIZE];
+    char *line = nullptr, prev[PREV_SIZE];
     size_t capacity = 0;
     for (bool is_new = false; !is_new;) {
         ssize_t size = getline(&line, &capacity, watch->stratum);
         if (size <= 0)
             process_fail("the miner got no job within %d s", WAIT_S);
         struct json *json = json_parse(line, (size_t)size, TOKENS_MAX);
-        is_new = json != NULL && strstr(line, "mining.notify") != NULL &&
+        is_new = json != nullptr && strstr(line, "mining.notify") != nullptr &&
                  json_to_text(json_next(json_first(json_get(json_root(json), "params"))), prev,
                               sizeof prev) &&
                  strcmp(prev, watch->prev) != 0;
@@ -75,7 +75,7 @@ static void *run(void *context)
             watch->waits.longest_ms = wait_ms;
         process_wait_ms(PAUSE_MS);
     }
-    return NULL;
+    return nullptr;
 }
 
 struct job_watch *job_watch_start(uint16_t stratum_port, uint16_t daemon_port, const char *user)
@@ -88,10 +88,10 @@ struct job_watch *job_watch_start(uint16_t stratum_port, uint16_t daemon_port, c
             user);
     watch->daemon_port = daemon_port;
     watch->stratum = fdopen(fd, "r");
-    if (watch->stratum == NULL)
+    if (watch->stratum == nullptr)
         process_fail("cannot read from port %u", stratum_port);
     await_new_block(watch);
-    if (pthread_create(&watch->thread, NULL, run, watch) != 0)
+    if (pthread_create(&watch->thread, nullptr, run, watch) != 0)
         process_fail("cannot start a thread");
     return watch;
 }
@@ -99,7 +99,7 @@ struct job_watch *job_watch_start(uint16_t stratum_port, uint16_t daemon_port, c
 struct job_waits job_watch_stop(struct job_watch *watch)
 {
     watch->is_stopping = true;
-    pthread_join(watch->thread, NULL);
+    pthread_join(watch->thread, nullptr);
     struct job_waits waits = watch->waits;
     fclose(watch->stratum);
     free(watch);

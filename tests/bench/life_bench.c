@@ -47,7 +47,7 @@ static const char *const part_names[PARTS_COUNT] = {"sync",     "mine",  "week",
 struct life {
     struct bench *bench;
     const char *folder;
-    const char *pools; // NULL: in `folder`
+    const char *pools; // nullptr: in `folder`
     bool is_wanted[PARTS_COUNT];
     const char *subject; // of the next rows
     bool has_bars;
@@ -96,7 +96,7 @@ static void replacement_rows(const struct life *life, struct life_scene *scene)
 static void find_pool(const struct life *life, const char *name, const struct grown_spec *spec,
                       char path[PROCESS_PATH_SIZE])
 {
-    grown_pool_find(spec, life->pools != NULL ? life->pools : life->folder, name, path);
+    grown_pool_find(spec, life->pools != nullptr ? life->pools : life->folder, name, path);
 }
 
 static bool count_record(void *context, const void *, size_t key_size, const void *,
@@ -114,10 +114,10 @@ static double records_mb(const char *grown, const char *name)
     double bytes = 0;
     snprintf(path, sizeof path, "%s/%s", grown, name);
     struct store *store = store_lmdb_open(&(struct store_lmdb_options){.path = path}, &error);
-    if (store == NULL)
+    if (store == nullptr)
         process_fail("%s", error.text);
     for (enum store_table table = 0; table < STORE_TABLES_COUNT; table++) {
-        if (!raw_each(store, table, NULL, 0, count_record, &bytes))
+        if (!raw_each(store, table, nullptr, 0, count_record, &bytes))
             process_fail("cannot read %s", path);
     }
     store_close(store);
@@ -214,7 +214,8 @@ static void find_aged_pool(const struct life *life, uint32_t years, char path[PR
         return;
     snprintf(aging, sizeof aging, "%s-%d", path, (int)getpid());
     snprintf(copy, sizeof copy, "chain-%d", YEARS_LINKS_MIN);
-    process_output((const char *[]){"/bin/cp", "-a", young, aging, NULL}, nothing, sizeof nothing);
+    process_output((const char *[]){"/bin/cp", "-a", young, aging, nullptr}, nothing,
+                   sizeof nothing);
     life_years_add(aging, "chain", years);
     life_years_add(aging, copy, years);
     if (rename(aging, path) != 0)
@@ -236,7 +237,7 @@ static void measure_years(struct life *life, uint32_t years)
     life_catch_up(&scene, YEARS_LINKS_MIN);
     snprintf(subject, sizeof subject, "Litecoin, year %u, a week behind", years);
     replacement_rows(life, &scene);
-    life->subject = NULL;
+    life->subject = nullptr;
     life_close(&scene);
 }
 
@@ -279,7 +280,7 @@ int main(int argc, char **argv)
 {
     struct life life = {.has_bars = true};
     int first = argc > 2 && strcmp(argv[1], "--pools") == 0 ? 3 : 1;
-    life.pools = first == 3 ? argv[2] : NULL;
+    life.pools = first == 3 ? argv[2] : nullptr;
     for (size_t part = 0; first == argc && part < BENCH_SIZE(VERSION_2, PARTS_COUNT); part++)
         life.is_wanted[part] = true;
     for (int i = first; i < argc; i++) {

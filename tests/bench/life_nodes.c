@@ -29,7 +29,7 @@ static void copy(const struct life_scene *scene, const char *name, const char *t
 {
     char from[PROCESS_PATH_SIZE];
     snprintf(from, sizeof from, "%s/%s", scene->grown, name);
-    run((const char *[]){"/bin/cp", "-a", from, to, NULL});
+    run((const char *[]){"/bin/cp", "-a", from, to, nullptr});
 }
 
 static void start_coin(struct life_scene *scene)
@@ -41,24 +41,24 @@ static void start_coin(struct life_scene *scene)
     snprintf(data, sizeof data, "%s/coin", scene->set.folder);
     snprintf(genesis, sizeof genesis, "%u", pool.genesis_time);
     snprintf(bits, sizeof bits, "%08x", anchor.bits);
-    const char *scrypt = pool.chain->pow == POW_SCRYPT ? "--scrypt" : NULL;
+    const char *scrypt = pool.chain->pow == POW_SCRYPT ? "--scrypt" : nullptr;
     nodes_start_daemon(&scene->set, (const char *[]){"--data", data, "--genesis-time", genesis,
-                                                     "--bits", bits, scrypt, NULL});
+                                                     "--bits", bits, scrypt, nullptr});
 }
 
-// store: the name of its store in the grown folder; NULL: none.
+// store: the name of its store in the grown folder; nullptr: none.
 static void start_node(struct life_scene *scene, const char *store, struct life_node *node)
 {
     char path[PROCESS_PATH_SIZE], library[PROCESS_PATH_SIZE];
     size_t number = scene->set.count + 1;
     nodes_store_path(&scene->set, number, path);
-    if (store != NULL)
+    if (store != nullptr)
         copy(scene, store, path);
     snprintf(path, sizeof path, "%s/counts-%zu", scene->set.folder, number);
     int file = open(path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
     if (file < 0 || ftruncate(file, sizeof(struct life_counts)) != 0)
         process_fail("cannot create %s", path);
-    *node = (struct life_node){.counts = mmap(NULL, sizeof(struct life_counts),
+    *node = (struct life_node){.counts = mmap(nullptr, sizeof(struct life_counts),
                                               PROT_READ | PROT_WRITE, MAP_SHARED, file, 0)};
     close(file);
     if (node->counts == MAP_FAILED)
@@ -72,7 +72,7 @@ static void start_node(struct life_scene *scene, const char *store, struct life_
 
 static void sample(struct life_node *node)
 {
-    if (node->process == NULL || !node->counts->is_loaded)
+    if (node->process == nullptr || !node->counts->is_loaded)
         return;
     node->memory_mb = fmax(node->memory_mb, process_memory_of(node->process->pid, "RssAnon") / 1e6);
     node->disk_peak_mb = fmax(node->disk_peak_mb, life_disk_mb(node));
@@ -144,15 +144,15 @@ void life_open(struct life_scene *scene, const char *grown, const char *folder)
 void life_catch_up(struct life_scene *scene, uint32_t link)
 {
     char store[32];
-    if (scene->other.process != NULL) {
+    if (scene->other.process != nullptr) {
         process_stop(scene->other.process->pid);
-        run((const char *[]){"/bin/rm", "-r", scene->other.process->data, NULL});
+        run((const char *[]){"/bin/rm", "-r", scene->other.process->data, nullptr});
         scene->set.count--;
     }
     snprintf(store, sizeof store, "chain-%u", link);
     if (link == scene->links)
         snprintf(store, sizeof store, "chain");
-    start_node(scene, link > 0 ? store : NULL, &scene->other);
+    start_node(scene, link > 0 ? store : nullptr, &scene->other);
     await_tip(scene, &scene->other);
 }
 
@@ -190,7 +190,7 @@ uint64_t life_mine(struct life_scene *scene, int seconds)
                           hashrate,
                           "--connections",
                           "2",
-                          NULL};
+                          nullptr};
     pid_t miner = process_start(argv, log);
     uint64_t before = ask_height(&scene->other);
     watch(scene, seconds * 1000);
@@ -207,7 +207,7 @@ uint64_t life_mine(struct life_scene *scene, int seconds)
 void life_close(struct life_scene *scene)
 {
     nodes_stop(&scene->set);
-    run((const char *[]){"/bin/rm", "-r", scene->folder, NULL});
+    run((const char *[]){"/bin/rm", "-r", scene->folder, nullptr});
 }
 
 void life_forget_turns(struct life_node *node)
@@ -228,9 +228,9 @@ double life_disk_mb(const struct life_node *node)
     double bytes = 0;
     snprintf(path, sizeof path, "%s/chain", node->process->data);
     DIR *folder = opendir(path);
-    if (folder == NULL) // a new node has not created it yet
+    if (folder == nullptr) // a new node has not created it yet
         return 0;
-    for (const struct dirent *entry; (entry = readdir(folder)) != NULL;) {
+    for (const struct dirent *entry; (entry = readdir(folder)) != nullptr;) {
         struct stat status;
         if (fstatat(dirfd(folder), entry->d_name, &status, 0) == 0 && S_ISREG(status.st_mode))
             bytes += (double)status.st_size;

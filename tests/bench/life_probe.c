@@ -15,11 +15,11 @@
 static struct life_counts *get_counts(void)
 {
     static struct life_counts *counts;
-    if (counts != NULL)
+    if (counts != nullptr)
         return counts;
     const char *path = getenv(LIFE_PROBE_VARIABLE);
-    int file = path != NULL ? open(path, O_RDWR | O_CLOEXEC) : -1;
-    counts = mmap(NULL, sizeof(*counts), PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+    int file = path != nullptr ? open(path, O_RDWR | O_CLOEXEC) : -1;
+    counts = mmap(nullptr, sizeof(*counts), PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
     if (counts == MAP_FAILED)
         abort();
     close(file);
@@ -52,7 +52,7 @@ int epoll_pwait(int epfd, struct epoll_event *events, int maxevents, int timeout
 
 int epoll_wait(int epfd, struct epoll_event *events, int maxevents, int timeout)
 {
-    return epoll_pwait(epfd, events, maxevents, timeout, NULL);
+    return epoll_pwait(epfd, events, maxevents, timeout, nullptr);
 }
 
 int fsync(int fd)

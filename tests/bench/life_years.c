@@ -71,7 +71,7 @@ static void add_headers(const char *path, uint32_t count)
     struct error error;
     struct store *store =
         store_lmdb_open(&(struct store_lmdb_options){.path = path, .delay_ms = UINT_MAX}, &error);
-    if (store == NULL)
+    if (store == nullptr)
         process_fail("%s", error.text);
     struct buffer saved = buffer_init(SIZE_MAX);
     const struct record_walk walk = {

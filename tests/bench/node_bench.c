@@ -57,7 +57,7 @@
 static void restart_node(struct scene *scene)
 {
     // Most miners here send no shares. At this rate, they get no control during a measure.
-    static const char *const flags[] = {"--stratum-shares-per-minute", "1", NULL};
+    static const char *const flags[] = {"--stratum-shares-per-minute", "1", nullptr};
     scene->flags = flags;
     scene_stop_node(scene);
     scene_start_node(scene);
@@ -158,7 +158,7 @@ static void time_broadcast(struct scene *scene, struct sample *samples)
 
 static void time_block(struct scene *scene, struct sample *samples)
 {
-    struct scene *farm = scene->relay != NULL ? scene->relay : scene;
+    struct scene *farm = scene->relay != nullptr ? scene->relay : scene;
     struct load *node = &farm->node;
     struct work_lines block = {.count = 0};
     load_idle(node, SETTLE_MS);
@@ -419,15 +419,15 @@ static const struct measure measures[] = {
                  {"fall-back, 360 addresses: last job with transactions", "ms", 0, 0}}},
 };
 
-// `only` is a list of names with commas, or NULL.
+// `only` is a list of names with commas, or nullptr.
 static bool is_selected(const struct measure *measure, const char *only)
 {
     char list[256], name[32];
-    if (only == NULL)
+    if (only == nullptr)
         return !measure->is_optional || bench_is_brief();
     snprintf(list, sizeof list, ",%s,", only);
     snprintf(name, sizeof name, ",%s,", measure->name);
-    return strstr(list, name) != NULL;
+    return strstr(list, name) != nullptr;
 }
 
 static int measure_all(struct bench *bench, const char *folder)
@@ -449,6 +449,6 @@ static int measure_all(struct bench *bench, const char *folder)
 
 int main(int argc, char **argv)
 {
-    const struct supervised what = {ROUNDS_DEFAULT, ROUNDS_MAX, SECONDS_MAX, measure_all, NULL};
+    const struct supervised what = {ROUNDS_DEFAULT, ROUNDS_MAX, SECONDS_MAX, measure_all, nullptr};
     return supervise(&what, argc, argv);
 }

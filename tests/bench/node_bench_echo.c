@@ -19,7 +19,7 @@ static void broadcast(struct echo *echo, const char *line)
 {
     static const char begin[] = "{\"method\":\"mining.notify\",\"params\":[\"";
     static const char end[] = "\",true]}\n";
-    size_t size = strtoul(line + 1, NULL, 10);
+    size_t size = strtoul(line + 1, nullptr, 10);
     if (size < sizeof begin + sizeof end || size > ECHO_BROADCAST_MAX)
         process_fail("echo: a broadcast of %zu bytes", size);
     memset(echo->broadcast, '0', size);
@@ -37,7 +37,7 @@ static void on_received(void *context, struct net_connection *connection, const 
     const char *end = text + size;
     while (text < end) {
         const char *newline = memchr(text, '\n', (size_t)(end - text));
-        if (newline == NULL)
+        if (newline == nullptr)
             return;
         if (*text == ECHO_BROADCAST)
             broadcast(context, text);
@@ -78,13 +78,13 @@ void echo_serve(uint16_t port)
     struct echo *echo = calloc(1, sizeof *echo);
     struct log *log = log_new_silent();
     struct net_loop *loop = net_loop_new();
-    if (echo == NULL || log == NULL || loop == NULL)
+    if (echo == nullptr || log == nullptr || loop == nullptr)
         process_fail("echo: out of memory");
     net_open_files_max();
     snprintf(address, sizeof address, "127.0.0.1:%u", port);
     struct net_listen_options options = {
         .address = address, .accepted = on_accepted, .context = echo, .log = log};
-    if (net_listener_open(loop, &options, &error) == NULL)
+    if (net_listener_open(loop, &options, &error) == nullptr)
         process_fail("echo: %s", error.text);
     net_loop_run(loop);
 }

@@ -53,7 +53,7 @@ static void drop(struct load_connection *connection)
 {
     close(connection->fd);
     SSL_free(connection->tls);
-    if (connection->v2 != NULL)
+    if (connection->v2 != nullptr)
         v2_frame_reader_clear(connection->v2);
     free(connection->v2);
     free(connection->partial);
@@ -90,7 +90,7 @@ void load_mark(struct load *load)
 
 static bool contains(const char *text, size_t size, const char *word)
 {
-    return memmem(text, size, word, strlen(word)) != NULL;
+    return memmem(text, size, word, strlen(word)) != nullptr;
 }
 
 static void keep_job(struct device_job *job, struct json_value params)
@@ -128,7 +128,7 @@ void load_read_extranonce(struct json_value result, struct extranonce *extranonc
 static void read_document(struct load_connection *connection, const char *line, size_t size)
 {
     struct json *json = json_parse(line, size, TOKENS_MAX);
-    if (json == NULL)
+    if (json == nullptr)
         process_fail("not JSON: %.*s", (int)size, line);
     struct json_value root = json_root(json);
     if (json_text_equals(json_get(root, "method"), "mining.notify"))
@@ -185,12 +185,12 @@ static void send_next(struct load_connection *connection)
 static void take_answer(struct load *load, struct load_connection *connection)
 {
     load->answers++;
-    if (connection->lines == NULL)
+    if (connection->lines == nullptr)
         return;
     if (connection->lines->next < connection->lines_end)
         send_next(connection);
     else
-        connection->lines = NULL;
+        connection->lines = nullptr;
 }
 
 static void take_line(struct load *load, struct load_connection *connection, const char *line,
@@ -214,7 +214,7 @@ static void take_line(struct load *load, struct load_connection *connection, con
 static void keep_partial(struct load_connection *connection, const char *text, size_t size)
 {
     connection->partial = realloc(connection->partial, connection->partial_size + size + 1);
-    if (connection->partial == NULL)
+    if (connection->partial == nullptr)
         process_fail("out of memory");
     memcpy(connection->partial + connection->partial_size, text, size);
     connection->partial_size += size;
@@ -227,9 +227,9 @@ static void take_bytes(struct load *load, struct load_connection *connection, co
     load->bytes_received += size;
     while (text < end) {
         const char *newline = memchr(text, '\n', (size_t)(end - text));
-        if (newline == NULL || connection->partial_size > 0)
-            keep_partial(connection, text, (size_t)((newline == NULL ? end : newline) - text));
-        if (newline == NULL)
+        if (newline == nullptr || connection->partial_size > 0)
+            keep_partial(connection, text, (size_t)((newline == nullptr ? end : newline) - text));
+        if (newline == nullptr)
             return;
         if (connection->partial_size > 0) {
             take_line(load, connection, connection->partial, connection->partial_size);
@@ -239,9 +239,9 @@ static void take_bytes(struct load *load, struct load_connection *connection, co
         }
         text = newline + 1;
     }
-    if (connection->partial_size == 0 && connection->partial != NULL) {
+    if (connection->partial_size == 0 && connection->partial != nullptr) {
         free(connection->partial);
-        connection->partial = NULL;
+        connection->partial = nullptr;
     }
 }
 
@@ -290,7 +290,7 @@ static void replay(struct load *load)
         struct arrival arrival;
         memcpy(&arrival, read_view(&input, sizeof arrival), sizeof arrival);
         load->replayed_ns = arrival.ns;
-        (arrival.connection->tls != NULL ? take_records : take_frames)(
+        (arrival.connection->tls != nullptr ? take_records : take_frames)(
             load, arrival.connection, read_view(&input, arrival.size), arrival.size);
         at += sizeof arrival + arrival.size;
     }
@@ -303,7 +303,7 @@ static bool read_some(struct load *load, struct load_connection *connection)
 {
     char buffer[READ_SIZE];
     ssize_t size = recv(connection->fd, buffer, sizeof buffer, MSG_DONTWAIT);
-    if (size > 0 && connection->tls == NULL && connection->v2 == NULL) {
+    if (size > 0 && connection->tls == nullptr && connection->v2 == nullptr) {
         take_bytes(load, connection, buffer, (size_t)size);
     } else if (size > 0) {
         load->recorded_ns = bench_now_ns();
@@ -370,7 +370,7 @@ static bool send_login(const struct load_connection *connection)
                         "{\"id\":2,\"method\":\"mining.authorize\",\"params\":[\"%s\","
                         "\"d=1e-9\"]}\n",
                         connection->user);
-    if (connection->tls != NULL)
+    if (connection->tls != nullptr)
         return SSL_write(connection->tls, hello, size) == size;
     return send(connection->fd, hello, (size_t)size, MSG_NOSIGNAL) == (ssize_t)size;
 }
@@ -378,10 +378,10 @@ static bool send_login(const struct load_connection *connection)
 static bool begin_tls(struct load_connection *connection)
 {
     static SSL_CTX *context;
-    if (context == NULL)
+    if (context == nullptr)
         context = SSL_CTX_new(TLS_client_method());
     connection->tls = SSL_new(context);
-    if (connection->tls == NULL || SSL_set_fd(connection->tls, connection->fd) != 1 ||
+    if (connection->tls == nullptr || SSL_set_fd(connection->tls, connection->fd) != 1 ||
         SSL_connect(connection->tls) != 1)
         return false;
     SSL_set_mode(connection->tls, SSL_MODE_RELEASE_BUFFERS);
@@ -408,7 +408,7 @@ static bool open_channel(struct load_connection *connection, bool is_extended)
     struct curve_x server_key;
     struct v2_noise_keys keys;
     struct v2_frame_cipher cipher;
-    if (!net_env_init(&env, NULL))
+    if (!net_env_init(&env, nullptr))
         return false;
     v2_key_init(&key, &env);
     if (send(connection->fd, key.encoded.bytes, V2_NOISE_HELLO_SIZE, MSG_NOSIGNAL) < 0 ||

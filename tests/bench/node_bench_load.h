@@ -20,8 +20,8 @@ enum load_kind { LOAD_PLAIN, LOAD_TLS, LOAD_V2_STANDARD, LOAD_V2_EXTENDED };
 
 struct load_connection {
     int fd;
-    struct ssl_st *tls;         // NULL without TLS
-    struct v2_frame_reader *v2; // NULL for Stratum V1
+    struct ssl_st *tls;         // nullptr without TLS
+    struct v2_frame_reader *v2; // nullptr for Stratum V1
     bool has_transactions;      // the newest job of Stratum V2
     char user[LOAD_USER_SIZE];
     bool keeps_jobs;
@@ -31,7 +31,7 @@ struct load_connection {
     struct device_job job;       // the newest one
     struct device_job first_job; // on the present tip: an empty block, where the node serves one
     struct extranonce extranonce;
-    struct work_lines *lines; // being sent, NULL if none
+    struct work_lines *lines; // being sent, nullptr if none
     size_t lines_end;         // send no line behind this one
     uint64_t jobs;
     uint64_t clean_jobs;

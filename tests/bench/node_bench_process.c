@@ -39,21 +39,21 @@ void process_path(const char *name, char out[PROCESS_PATH_SIZE])
     self[size] = '\0';
     for (int i = 0; i < FOLDERS_UP; i++) {
         char *slash = strrchr(self, '/');
-        if (slash == NULL)
+        if (slash == nullptr)
             process_fail("%s is not where the build puts this program", self);
         *slash = '\0';
     }
     // tests/bench/run --beside measures another release with the same load.
-    const char *other = strcmp(name, "shoal") == 0 ? getenv("SHOAL_MEASURED") : NULL;
-    int length = other != NULL ? snprintf(out, PROCESS_PATH_SIZE, "%s", other)
-                               : snprintf(out, PROCESS_PATH_SIZE, "%s/bin/%s", self, name);
+    const char *other = strcmp(name, "shoal") == 0 ? getenv("SHOAL_MEASURED") : nullptr;
+    int length = other != nullptr ? snprintf(out, PROCESS_PATH_SIZE, "%s", other)
+                                  : snprintf(out, PROCESS_PATH_SIZE, "%s/bin/%s", self, name);
     if (length >= PROCESS_PATH_SIZE || access(out, X_OK) != 0)
         process_fail("%s cannot be run: build it first", out);
 }
 
 pid_t process_fork_bound(void)
 {
-    fflush(NULL);
+    fflush(nullptr);
     pid_t parent = getpid();
     pid_t pid = fork();
     if (pid < 0)
@@ -144,7 +144,7 @@ void process_output(const char *const *argv, char *out, size_t capacity)
 void process_stop(pid_t pid)
 {
     kill(pid, SIGKILL);
-    waitpid(pid, NULL, 0);
+    waitpid(pid, nullptr, 0);
 }
 
 static cpu_set_t processors_of(pid_t pid)
@@ -160,11 +160,11 @@ static void set_processors(pid_t pid, const cpu_set_t *chosen)
     char path[64];
     snprintf(path, sizeof path, "/proc/%d/task", (int)(pid != 0 ? pid : getpid()));
     DIR *threads = opendir(path);
-    if (threads == NULL)
+    if (threads == nullptr)
         process_fail("%s cannot be read: is the process gone?", path);
-    for (const struct dirent *entry; (entry = readdir(threads)) != NULL;) {
+    for (const struct dirent *entry; (entry = readdir(threads)) != nullptr;) {
         if (entry->d_name[0] != '.')
-            sched_setaffinity((pid_t)strtol(entry->d_name, NULL, 10), sizeof *chosen, chosen);
+            sched_setaffinity((pid_t)strtol(entry->d_name, nullptr, 10), sizeof *chosen, chosen);
     }
     closedir(threads);
 }
@@ -199,7 +199,7 @@ double process_cpu_ns(pid_t pid)
 static void read_line(const char *path, char *text, size_t capacity)
 {
     FILE *file = fopen(path, "r");
-    if (file == NULL || fgets(text, (int)capacity, file) == NULL)
+    if (file == nullptr || fgets(text, (int)capacity, file) == nullptr)
         process_fail("%s cannot be read: is the process gone?", path);
     fclose(file);
 }
@@ -209,7 +209,7 @@ double process_loop_cpu_ns(pid_t pid)
     char path[64], text[128];
     snprintf(path, sizeof path, "/proc/%d/task/%d/schedstat", (int)pid, (int)pid);
     read_line(path, text, sizeof text);
-    return (double)strtoull(text, NULL, 10);
+    return (double)strtoull(text, nullptr, 10);
 }
 
 static double read_field(pid_t pid, const char *name, const char *field)
@@ -219,11 +219,11 @@ static double read_field(pid_t pid, const char *name, const char *field)
     FILE *file = fopen(path, "r");
     size_t size = strlen(field);
     double value = -1;
-    while (file != NULL && fgets(text, sizeof text, file) != NULL) {
+    while (file != nullptr && fgets(text, sizeof text, file) != nullptr) {
         if (strncmp(text, field, size) == 0 && text[size] == ':')
-            value = strtod(text + size + 1, NULL);
+            value = strtod(text + size + 1, nullptr);
     }
-    if (file != NULL)
+    if (file != nullptr)
         fclose(file);
     if (value < 0)
         process_fail("%s says nothing of %s: is the process gone?", path, field);
@@ -251,9 +251,9 @@ double process_memory(pid_t pid)
     snprintf(path, sizeof path, "/proc/%d/statm", (int)pid);
     read_line(path, text, sizeof text);
     char *resident = strchr(text, ' '); // the second number, in pages
-    if (resident == NULL)
+    if (resident == nullptr)
         process_fail("%s: not as expected", path);
-    return (double)strtoul(resident, NULL, 10) * (double)sysconf(_SC_PAGESIZE);
+    return (double)strtoul(resident, nullptr, 10) * (double)sysconf(_SC_PAGESIZE);
 }
 
 uint16_t process_free_port(void)
@@ -270,5 +270,5 @@ uint16_t process_free_port(void)
 
 void process_wait_ms(int ms)
 {
-    poll(NULL, 0, ms);
+    poll(nullptr, 0, ms);
 }

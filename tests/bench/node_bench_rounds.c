@@ -17,7 +17,7 @@ struct rounds {
 };
 
 struct order {
-    const struct measure *measure; // NULL: close the scene
+    const struct measure *measure; // nullptr: close the scene
     bool is_round;
 };
 
@@ -27,7 +27,7 @@ struct result {
 
 static void run_round(const struct measure *measure, struct scene *scene, struct sample *samples)
 {
-    static const char *const spin[] = {"/bin/sh", "-c", "while :; do :; done", NULL};
+    static const char *const spin[] = {"/bin/sh", "-c", "while :; do :; done", nullptr};
     pid_t busy = measure->is_busy ? process_start(spin, "/dev/null") : 0;
     measure->round(scene, samples);
     if (busy != 0)
@@ -41,11 +41,11 @@ static void run_round(const struct measure *measure, struct scene *scene, struct
     scene_open(&scene, folder);
     while (recv(socket, &order, sizeof order, 0) == sizeof order) {
         struct result result = {};
-        if (order.measure == NULL)
+        if (order.measure == nullptr)
             scene_close(&scene);
         else if (order.is_round)
             run_round(order.measure, &scene, result.samples);
-        else if (order.measure->prepare != NULL)
+        else if (order.measure->prepare != nullptr)
             order.measure->prepare(&scene);
         fflush(stdout);
         send(socket, &result, sizeof result, MSG_NOSIGNAL);
@@ -53,7 +53,7 @@ static void run_round(const struct measure *measure, struct scene *scene, struct
     exit(0);
 }
 
-// `program` is NULL for that of this build.
+// `program` is nullptr for that of this build.
 static void add_program(struct rounds *rounds, const char *folder, const char *program)
 {
     char own[PROCESS_PATH_SIZE];
@@ -63,7 +63,7 @@ static void add_program(struct rounds *rounds, const char *folder, const char *p
         process_fail("cannot prepare a scene in %s", own);
     if (process_fork_bound() == 0) {
         close(ends[0]);
-        if (program != NULL)
+        if (program != nullptr)
             setenv("SHOAL_MEASURED", program, 1);
         serve_orders(ends[1], own);
     }
@@ -85,8 +85,8 @@ struct rounds *rounds_open(struct bench *bench, const char *folder)
     struct rounds *rounds = memory_new(1, sizeof *rounds);
     const char *release = getenv("SHOAL_BESIDE");
     rounds->bench = bench;
-    add_program(rounds, folder, NULL);
-    if (release != NULL)
+    add_program(rounds, folder, nullptr);
+    if (release != nullptr)
         add_program(rounds, folder, release);
     return rounds;
 }
@@ -94,7 +94,7 @@ struct rounds *rounds_open(struct bench *bench, const char *folder)
 void rounds_close(struct rounds *rounds)
 {
     for (size_t i = 0; i < rounds->count; i++) {
-        carry_out(rounds->sockets[i], (struct order){.measure = NULL});
+        carry_out(rounds->sockets[i], (struct order){.measure = nullptr});
         close(rounds->sockets[i]);
     }
     free(rounds);
@@ -174,7 +174,7 @@ void rounds_run(struct rounds *rounds, const struct measure *measure)
             results[i][round] = carry_out(rounds->sockets[i], (struct order){measure, true});
         }
     }
-    for (size_t i = 0; i < ROUNDS_FIGURES_MAX && measure->figures[i].what != NULL; i++) {
+    for (size_t i = 0; i < ROUNDS_FIGURES_MAX && measure->figures[i].what != nullptr; i++) {
         const struct figure *figure = &measure->figures[i];
         const struct figure beside = {figure->what, figure->unit, RELEASE_BAR, 0};
         struct series echo = {"", "echo server", .count = count};

@@ -32,7 +32,7 @@ struct figure {
 struct measure {
     const char *name;
     size_t rounds_max;                                          // at most; 0: no limit
-    void (*prepare)(struct scene *scene);                       // may be NULL
+    void (*prepare)(struct scene *scene);                       // may be nullptr
     int rest_ms;                                                // before each round
     void (*round)(struct scene *scene, struct sample *samples); // one for each figure
     struct figure figures[ROUNDS_FIGURES_MAX];

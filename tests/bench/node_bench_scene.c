@@ -63,7 +63,7 @@ static void start_daemon(struct scene *scene, char anchor[TEXT_SIZE])
     // Traffic stops when three times this many wait: enough for a template of 4,000 transactions.
     const char *argv[] = {
         program,  "--bits", "1e0fffff",  "--transactions", "1334",  "--spacing", "1",
-        "--port", port,     "--no-auth", "--log-level",    "debug", NULL,        NULL};
+        "--port", port,     "--no-auth", "--log-level",    "debug", nullptr,     nullptr};
     scene->daemon_pid = process_start(argv, log);
     argv[12] = "--print-anchor";
     process_output(argv, anchor, TEXT_SIZE);
@@ -78,7 +78,7 @@ static void make_pool(const struct scene *scene, const char *anchor)
     const char *argv[] = {program,    "pool",        "new",      "--name",
                           "bench",    "--chain",     "devchain", "--easiest-bits",
                           "1f200000", "--half-life", "86400",    "--anchor-header",
-                          anchor,     file,          NULL};
+                          anchor,     file,          nullptr};
     process_output(argv, text, sizeof text);
 }
 
@@ -137,7 +137,7 @@ void scene_start_node(struct scene *scene)
                                        "--http-listen",
                                        http,
                                        "--stratum-connections",
-                                       scene->connections != NULL ? scene->connections : "12000",
+                                       scene->connections != nullptr ? scene->connections : "12000",
                                        "--stratum-difficulty-min",
                                        "1e-9",
                                        "--first-node",
@@ -146,19 +146,19 @@ void scene_start_node(struct scene *scene)
                                        "--upnp",
                                        "0",
                                        "--log-level",
-                                       scene->log == NULL ? "info" : "debug",
+                                       scene->log == nullptr ? "info" : "debug",
                                        "--peer-listen",
                                        peer,
-                                       NULL};
+                                       nullptr};
     size_t count = 0;
-    while (argv[count] != NULL)
+    while (argv[count] != nullptr)
         count++;
-    for (size_t i = 0; scene->flags != NULL && scene->flags[i] != NULL; i++)
+    for (size_t i = 0; scene->flags != nullptr && scene->flags[i] != nullptr; i++)
         argv[count++] = scene->flags[i];
     load_init(&scene->node, port, false);
     scene->nonce = 0;
     scene->node_pid =
-        scene->log == NULL ? process_start(argv, log) : process_start_heard(argv, scene->log);
+        scene->log == nullptr ? process_start(argv, log) : process_start_heard(argv, scene->log);
 }
 
 void scene_stop_node(struct scene *scene)
@@ -182,23 +182,23 @@ void scene_start_relay(struct scene *scene, const char *user)
                                  "1",
                                  "--stratum-shares-per-minute",
                                  "1",
-                                 NULL};
+                                 nullptr};
     struct scene *relay = scene->relay = memory_new(1, sizeof *relay);
     *relay = (struct scene){.folder = scene->folder,
                             .daemon_port = process_free_port(),
                             .flags = flags,
                             .nodes_started = scene->nodes_started++};
     scene_start_node(relay);
-    relay->flags = NULL;
+    relay->flags = nullptr;
     process_unpin(relay->node_pid);
 }
 
 void scene_stop_relay(struct scene *scene)
 {
-    if (scene->relay != NULL)
+    if (scene->relay != nullptr)
         scene_stop_node(scene->relay);
     free(scene->relay);
-    scene->relay = NULL;
+    scene->relay = nullptr;
 }
 
 static struct work_search search_of(const struct scene *scene, size_t i,
@@ -315,8 +315,8 @@ void scene_fill_template(struct scene *scene)
 // ago.
 static double logged_ns(const char *line)
 {
-    double second = strtod(line + strlen("2026-01-31T12:00:"), NULL);
-    int64_t ago_ms = (net_wall_clock(NULL).ms - (int64_t)(second * 1000 + 0.5)) % 60000;
+    double second = strtod(line + strlen("2026-01-31T12:00:"), nullptr);
+    int64_t ago_ms = (net_wall_clock(nullptr).ms - (int64_t)(second * 1000 + 0.5)) % 60000;
     return bench_now_ns() - (double)ago_ms * 1e6;
 }
 
@@ -327,12 +327,12 @@ struct daemon_times scene_daemon_times(const struct scene *scene)
     unsigned long transactions = 0;
     scene_path(scene, "devchain.log", path);
     FILE *log = fopen(path, "r");
-    while (log != NULL && fgets(line, sizeof line, log) != NULL) {
-        if (strstr(line, "new block") != NULL) {
+    while (log != nullptr && fgets(line, sizeof line, log) != nullptr) {
+        if (strstr(line, "new block") != nullptr) {
             times = (struct daemon_times){.block_ns = logged_ns(line)};
-        } else if (times.template_ns <= 0 && strstr(line, "template sent") != NULL) {
+        } else if (times.template_ns <= 0 && strstr(line, "template sent") != nullptr) {
             times.template_ns = logged_ns(line);
-            transactions = strtoul(strrchr(line, '=') + 1, NULL, 10);
+            transactions = strtoul(strrchr(line, '=') + 1, nullptr, 10);
         }
     }
     if (transactions < TRANSACTIONS)
@@ -345,10 +345,10 @@ static struct json *ask_status(const struct scene *scene)
 {
     char program[PROCESS_PATH_SIZE], text[TEXT_SIZE];
     process_path("shoal", program);
-    const char *argv[] = {program, "status", "--json", "--data", scene->data, NULL};
+    const char *argv[] = {program, "status", "--json", "--data", scene->data, nullptr};
     process_output(argv, text, sizeof text);
     struct json *json = json_parse(text, strlen(text), 4096);
-    if (json == NULL)
+    if (json == nullptr)
         process_fail("the node's status is no JSON");
     return json;
 }

@@ -20,14 +20,14 @@ struct scene {
     uint16_t daemon_port;
     uint16_t http_port; // of the node's dashboard; 0: none
     uint16_t peer_port; // of the node; 0: none
-    int *log;           // gets all that the node logs, to be read from there; NULL: a file does
-    const char *connections;  // the value of stratum-connections; NULL: 12,000
-    const char *const *flags; // further ones of the node, closed by NULL; may be NULL
+    int *log;           // gets all that the node logs, to be read from there; nullptr: a file does
+    const char *connections;  // the value of stratum-connections; nullptr: 12,000
+    const char *const *flags; // further ones of the node, closed by nullptr; may be nullptr
     size_t nodes_started;
     char data[PROCESS_PATH_SIZE]; // of the node
     struct load node;
     struct load echo;
-    struct scene *relay; // see scene_start_relay; NULL: none
+    struct scene *relay; // see scene_start_relay; nullptr: none
     struct scanner *scanner;
     uint64_t nonce;                   // where the next search begins: no share is found twice
     struct work_band statistics_band; // shares that are no grains

@@ -24,7 +24,7 @@ static void append(struct work_lines *lines, const struct work_search *search, u
     size_t begin = lines->count == 0 ? 0 : lines->ends[lines->count - 1];
     char *text = realloc(lines->text, begin + (size_t)size);
     size_t *ends = realloc(lines->ends, (lines->count + 1) * sizeof *ends);
-    if (size < 0 || size >= LINE_MAX_SIZE || text == NULL || ends == NULL)
+    if (size < 0 || size >= LINE_MAX_SIZE || text == nullptr || ends == nullptr)
         process_fail("out of memory, or a line of %d bytes", size);
     memcpy(text + begin, line, (size_t)size);
     lines->text = text;

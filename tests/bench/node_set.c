@@ -22,7 +22,7 @@ void nodes_start_daemon(struct node_set *set, const char *const *more)
     snprintf(port, sizeof port, "%u", set->daemon_port);
     const char *argv[DAEMON_ARGS + MORE_MAX + 1] = {program, "--no-auth",      "--port",
                                                     port,    "--transactions", "0"};
-    for (size_t i = 0; i < MORE_MAX && more[i] != NULL; i++)
+    for (size_t i = 0; i < MORE_MAX && more[i] != nullptr; i++)
         argv[DAEMON_ARGS + i] = more[i];
     set->daemon_pid = process_start(argv, log);
 }
@@ -51,7 +51,7 @@ struct node_process *nodes_add(struct node_set *set)
     snprintf(stratum, sizeof stratum, "127.0.0.1:%u", node->stratum_port);
     snprintf(peer, sizeof peer, "127.0.0.1:%u", node->peer_port);
     bool is_first = set->count == 1;
-    const char *argv[] = {is_first && set->first_program != NULL ? set->first_program : program,
+    const char *argv[] = {is_first && set->first_program != nullptr ? set->first_program : program,
                           "node",
                           "--pool",
                           pool,
@@ -78,8 +78,8 @@ struct node_process *nodes_add(struct node_set *set)
                           "--log-level",
                           "info",
                           is_first ? "--first-node" : "--seed",
-                          is_first ? NULL : set->seed,
-                          NULL};
+                          is_first ? nullptr : set->seed,
+                          nullptr};
     node->pid = process_start(argv, log);
     return node;
 }
@@ -95,11 +95,11 @@ bool nodes_ask(const struct node_process *node, const char *document, struct nod
 {
     char program[PROCESS_PATH_SIZE];
     process_path("shoal", program);
-    const char *argv[] = {program, document, "--json", "--data", node->data, NULL};
+    const char *argv[] = {program, document, "--json", "--data", node->data, nullptr};
     *answer = (struct node_answer){.text = memory_new(TEXT_SIZE, 1)};
     if (process_ask(argv, answer->text, TEXT_SIZE))
         answer->json = json_parse(answer->text, strlen(answer->text), TOKENS_MAX);
-    if (answer->json != NULL)
+    if (answer->json != nullptr)
         return true;
     nodes_answer_clear(answer);
     return false;
@@ -109,14 +109,14 @@ void nodes_answer_clear(struct node_answer *answer)
 {
     json_free(answer->json);
     free(answer->text);
-    *answer = (struct node_answer){.json = NULL};
+    *answer = (struct node_answer){.json = nullptr};
 }
 
 uint64_t nodes_number(const struct json *json, const char *group, const char *name)
 {
     struct json_value at = json_root(json);
     uint64_t number;
-    if (group != NULL)
+    if (group != nullptr)
         at = json_get(at, group);
     if (!json_to_u64(json_get(at, name), &number))
         process_fail("a node does not say its %s", name);

@@ -21,7 +21,7 @@ struct node_process {
 
 struct node_set {
     const char *folder;        // borrowed; the pool file is in it
-    const char *first_program; // of the first node; NULL: that of this build
+    const char *first_program; // of the first node; nullptr: that of this build
     uint16_t daemon_port;
     pid_t daemon_pid;
     struct node_process nodes[NODES_MAX];
@@ -29,7 +29,7 @@ struct node_set {
     char seed[256]; // the first node as a seed for the other
 };
 
-// Starts the coin daemon with up to eight further arguments; the list ends with NULL.
+// Starts the coin daemon with up to eight further arguments; the list ends with nullptr.
 void nodes_start_daemon(struct node_set *set, const char *const *more);
 // Starts a node. Its log goes to a file.
 struct node_process *nodes_add(struct node_set *set);
@@ -46,7 +46,7 @@ struct node_answer {
 // False if the node does not answer. Otherwise the caller must call nodes_answer_clear.
 bool nodes_ask(const struct node_process *node, const char *document, struct node_answer *answer);
 void nodes_answer_clear(struct node_answer *answer);
-// The number at group.name, or at name if group is NULL; ends the program if there is none.
+// The number at group.name, or at name if group is nullptr; ends the program if there is none.
 uint64_t nodes_number(const struct json *json, const char *group, const char *name);
 // Waits until the first node can be a seed.
 void nodes_await_seed(struct node_set *set, int wait_ms);

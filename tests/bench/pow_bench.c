@@ -149,7 +149,7 @@ static bool ours_scrypt_with(void *context)
 
 struct row {
     const char *what;
-    const char *implementation; // NULL: the one in use
+    const char *implementation; // nullptr: the one in use
     bool (*ours)(void *context);
     size_t ours_count; // hashes in one call
     bool (*baseline)(void *context);
@@ -158,15 +158,15 @@ struct row {
 };
 
 static const struct row sha256_rows[] = {
-    {"sha256d, 80 bytes", NULL, ours_80, BATCH, openssl_80, BATCH, 1},
-    {"sha256d, 64 bytes", NULL, ours_64, BATCH, openssl_64, BATCH, 1},
-    {"sha256d, many of 80 bytes", NULL, ours_80_many, BATCH, openssl_80_many, BATCH, 1},
-    {"sha256d, coinbase of 48 payouts", NULL, ours_coinbase, 1, openssl_coinbase, 1, 1},
+    {"sha256d, 80 bytes", nullptr, ours_80, BATCH, openssl_80, BATCH, 1},
+    {"sha256d, 64 bytes", nullptr, ours_64, BATCH, openssl_64, BATCH, 1},
+    {"sha256d, many of 80 bytes", nullptr, ours_80_many, BATCH, openssl_80_many, BATCH, 1},
+    {"sha256d, coinbase of 48 payouts", nullptr, ours_coinbase, 1, openssl_coinbase, 1, 1},
 };
 
 static const struct row scrypt_rows[] = {
-    {"scrypt, one", NULL, ours_scrypt, 1, sodium_scrypt, 1, 1},
-    {"scrypt, many", NULL, ours_scrypt_many, LANES, sodium_scrypt, 1, 1},
+    {"scrypt, one", nullptr, ours_scrypt, 1, sodium_scrypt, 1, 1},
+    {"scrypt, many", nullptr, ours_scrypt_many, LANES, sodium_scrypt, 1, 1},
     {"scrypt, avx512 x16", "avx512 x16", ours_scrypt_with, BATCH, sodium_scrypt, 1, 0},
     {"scrypt, avx2 x8", "avx2 x8", ours_scrypt_with, BATCH, sodium_scrypt, 1, 0},
     {"scrypt, sse2 x4", "sse2 x4", ours_scrypt_with, BATCH, sodium_scrypt, 1, 0},
@@ -199,7 +199,7 @@ static int run_without_sha(char **argv)
     int status;
     setenv(MASK_NAME, ":~0x20000000", 1);
     fflush(stdout);
-    bool has_run = posix_spawn(&child, "/proc/self/exe", NULL, NULL, argv, environ) == 0 &&
+    bool has_run = posix_spawn(&child, "/proc/self/exe", nullptr, nullptr, argv, environ) == 0 &&
                    waitpid(child, &status, 0) == child && WIFEXITED(status);
     return has_run ? WEXITSTATUS(status) : 2;
 }
@@ -210,14 +210,14 @@ int main(int argc, char **argv)
     if (!bench_init(&bench, ROUNDS, argc, argv))
         return 2;
     struct hashing hashing = {.memory = scrypt_memory_new(), .remark = ""};
-    if (hashing.memory == NULL || sodium_init() < 0)
+    if (hashing.memory == nullptr || sodium_init() < 0)
         return 2;
     for (size_t i = 0; i < LANES; i++)
         memset(hashing.headers[i], (int)i + 1, sizeof hashing.headers[i]);
     enum { SHA256_COUNT = sizeof sha256_rows / sizeof sha256_rows[0] };
     enum { SCRYPT_COUNT = sizeof scrypt_rows / sizeof scrypt_rows[0] };
     int status = 0;
-    if (getenv(MASK_NAME) != NULL && sha256_use("openssl")) {
+    if (getenv(MASK_NAME) != nullptr && sha256_use("openssl")) {
         hashing.remark = ", without SHA instructions";
         run_rows(&bench, sha256_rows, SHA256_COUNT, "OpenSSL", &hashing);
     } else {

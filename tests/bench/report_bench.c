@@ -104,7 +104,7 @@ static void grow_link(struct scene *scene)
         .branch_count = BRANCH_COUNT,
     };
     struct mint *mint = maker_mint(scene->node.sharechain, &spec);
-    if (mint == NULL)
+    if (mint == nullptr)
         fail("nothing can be mined");
     bool is_early = scene->links < EARLY_LINKS;
     uint32_t grains = scene->node.pool->grains_per_link;
@@ -137,7 +137,7 @@ static void mint_work(struct scene *scene)
         .now = {scene->clock_s * 1000},
     };
     mint_release(node->mining.work.mint);
-    node->mining.work.mint = NULL;
+    node->mining.work.mint = nullptr;
     if (sharechain_mint(node->sharechain, &spec, &node->mining.work.mint) != MINT_OK)
         fail("no work could be made");
     node->mining.work.prev = best->id;
@@ -213,9 +213,9 @@ static void scene_open(struct scene *scene, const char *folder)
     node->config = &scene->config;
     node->pool = &scene->pool;
     node->store = store_lmdb_open(&options, &error);
-    if (node->store == NULL)
+    if (node->store == nullptr)
         fail(error.text);
-    node->sharechain = sharechain_new(&node->env, node->pool, node->store, NULL);
+    node->sharechain = sharechain_new(&node->env, node->pool, node->store, nullptr);
     if (!sharechain_load(node->sharechain, &error))
         fail(error.text);
     idle_node_open(node);
@@ -233,7 +233,7 @@ static void scene_close(struct scene *scene)
 
 struct question {
     const char *document;
-    const char *parameter; // NULL: none is given
+    const char *parameter; // nullptr: none is given
     const char *since;     // the same
     char value[ADDRESS_SIZE_MAX];
     const char *what; // for the table
@@ -272,8 +272,8 @@ static void choose_questions(const struct scene *scene, struct questions *questi
     char usual[ADDRESS_SIZE_MAX], rare[ADDRESS_SIZE_MAX], link_id[65], block_id[65];
     struct script script = maker_script(1);
     struct link_view link;
-    for (size_t i = 0; (document = document_get(i)) != NULL; i++) {
-        if (document->route.path == NULL || strchr(document->route.path, '{') == NULL)
+    for (size_t i = 0; (document = document_get(i)) != nullptr; i++) {
+        if (document->route.path == nullptr || strchr(document->route.path, '{') == nullptr)
             add_question(questions, document->route.name);
     }
     add_about(questions, "hashrate", "span", "window", "hashrate of the whole window");
@@ -309,9 +309,9 @@ static double make_document(struct scene *scene, const struct question *question
     struct document_call call;
     buffer_reset(&scene->out);
     document_call_init(&call, document_find(question->document), API_ADMIN);
-    if (question->parameter != NULL)
+    if (question->parameter != nullptr)
         document_set(&call, question->parameter, question->value, strlen(question->value));
-    if (question->since != NULL)
+    if (question->since != nullptr)
         document_set(&call, "since", question->since, strlen(question->since));
     double begin = bench_now_ns();
     bool is_made = report_write(idle_node_sources(&scene->node), &call, &scene->out) == FOUND_YES;
@@ -367,7 +367,7 @@ static void measure_standings(struct bench *bench, struct scene *scene)
         all += took;
         view = standings_view(standings);
         if (!has_more)
-            poll(NULL, 0, REFUSED_PAUSE_MS); // a read was refused: a node pauses, too
+            poll(nullptr, 0, REFUSED_PAUSE_MS); // a read was refused: a node pauses, too
     }
     struct bench_row rows[] = {
         {.what = "standings counted anew and saved: CPU",

@@ -77,7 +77,7 @@ static void judge(struct farm *farm, uint64_t session, const char *worker)
 static struct farm *farm_new(size_t count)
 {
     struct farm *farm = calloc(1, sizeof(*farm));
-    if (farm == NULL)
+    if (farm == nullptr)
         fail("out of memory");
     struct idle_node *node = &farm->node;
     default_pool(&farm->pool);
@@ -85,14 +85,14 @@ static struct farm *farm_new(size_t count)
     node->config = &farm->config;
     node->pool = &farm->pool;
     node->store = store_memory_new();
-    node->sharechain = sharechain_new(&node->env, node->pool, node->store, NULL);
+    node->sharechain = sharechain_new(&node->env, node->pool, node->store, nullptr);
     idle_node_open(node);
     farm->out = buffer_init(METRICS_WORKERS_SIZE_MAX);
     farm->payout = maker_script(1);
     address_encode(farm->pool.chain, &farm->payout, farm->address);
     farm->count = count;
     farm->names = calloc(count, sizeof(*farm->names));
-    if (farm->names == NULL)
+    if (farm->names == nullptr)
         fail("out of memory");
     for (size_t i = 0; i < count; i++) {
         snprintf(farm->names[i], sizeof(farm->names[i]), "hall%zu-%zu", i / 1000, i % 1000);
@@ -154,7 +154,7 @@ static double document_ns(struct farm *farm, const char *name, const char *const
     struct document_call call;
     buffer_reset(&farm->out);
     document_call_init(&call, document_find(name), API_ADMIN);
-    for (size_t i = 0; parameters[i][0] != NULL; i++)
+    for (size_t i = 0; parameters[i][0] != nullptr; i++)
         document_set(&call, parameters[i][0], parameters[i][1], strlen(parameters[i][1]));
     double begin = bench_cpu_ns();
     if (report_write(idle_node_sources(&farm->node), &call, &farm->out) != FOUND_YES)
@@ -165,7 +165,7 @@ static double document_ns(struct farm *farm, const char *name, const char *const
 static double first_page_ns(struct farm *farm)
 {
     return document_ns(farm, "workers",
-                       (const char *const[][2]){{"address", farm->address}, {NULL, NULL}});
+                       (const char *const[][2]){{"address", farm->address}, {nullptr, nullptr}});
 }
 
 static double last_page_ns(struct farm *farm)
@@ -174,25 +174,25 @@ static double last_page_ns(struct farm *farm)
     snprintf(from, sizeof(from), "%zu", farm->count - 50);
     return document_ns(
         farm, "workers",
-        (const char *const[][2]){{"address", farm->address}, {"from", from}, {NULL, NULL}});
+        (const char *const[][2]){{"address", farm->address}, {"from", from}, {nullptr, nullptr}});
 }
 
 static double owner_page_ns(struct farm *farm)
 {
     return document_ns(
         farm, "address",
-        (const char *const[][2]){{"address", farm->address}, {"limit", "10"}, {NULL, NULL}});
+        (const char *const[][2]){{"address", farm->address}, {"limit", "10"}, {nullptr, nullptr}});
 }
 
 static double activity_ns(struct farm *farm)
 {
-    return document_ns(farm, "activity", (const char *const[][2]){{NULL, NULL}});
+    return document_ns(farm, "activity", (const char *const[][2]){{nullptr, nullptr}});
 }
 
 static double statement_ns(struct farm *farm)
 {
     return document_ns(farm, "statement_csv",
-                       (const char *const[][2]){{"address", farm->address}, {NULL, NULL}});
+                       (const char *const[][2]){{"address", farm->address}, {nullptr, nullptr}});
 }
 
 static double metrics_ns(struct farm *farm)

@@ -110,9 +110,9 @@ static void end_phase(struct site *site, enum phase phase)
     double before = 0;
     for (size_t i = 0; i <= PROMETHEUS_BOUNDS_COUNT; i++) {
         at = strstr(at + 1, "\nshoal_loop_turn_seconds_bucket");
-        if (at == NULL)
+        if (at == nullptr)
             process_fail("/metrics lacks the turns of the loop");
-        double total = strtod(strchr(at, ' '), NULL), count = total - before - site->turns[i];
+        double total = strtod(strchr(at, ' '), nullptr), count = total - before - site->turns[i];
         double bound_ms = i < PROMETHEUS_BOUNDS_COUNT ? 1000 * prometheus_bounds[i] : INFINITY;
         site->turns[i] = total - before;
         before = total;
@@ -121,7 +121,7 @@ static void end_phase(struct site *site, enum phase phase)
     }
     free(text);
     for (size_t i = 0; i < sizeof site->watchers / sizeof site->watchers[0]; i++) {
-        if (waitpid(site->watchers[i], NULL, WNOHANG) != 0)
+        if (waitpid(site->watchers[i], nullptr, WNOHANG) != 0)
             process_fail("a process that watches the node has failed");
     }
 }
@@ -134,15 +134,15 @@ static void start(struct site *site)
     site->notified = site_start_ntfy(ntfy_port, &site->watchers[0]);
     snprintf(receiver, sizeof receiver, "owners ntfy+http://127.0.0.1:%u", ntfy_port);
     snprintf(connections, sizeof connections, "%d", MINERS + 1);
-    calendar_write_day(calendar_day(wall_seconds(net_wall_clock(NULL)), 0), CALENDAR_DAY,
+    calendar_write_day(calendar_day(wall_seconds(net_wall_clock(nullptr)), 0), CALENDAR_DAY,
                        site->day);
     scene->http_port = process_free_port();
     scene->connections = connections;
     scene->flags = (const char *const[]){
-        "--notify", receiver, "--notify-away", "0.5", "--stratum-difficulty", "8e-9", NULL};
+        "--notify", receiver, "--notify-away", "0.5", "--stratum-difficulty", "8e-9", nullptr};
     scene_start_node(scene);
-    scene->connections = NULL;
-    scene->flags = NULL;
+    scene->connections = nullptr;
+    scene->flags = nullptr;
     scene_fill_window(scene);
     load_close(&scene->node, 1); // the first connection finds links and blocks
     scene_fill_template(scene);
@@ -238,7 +238,7 @@ static size_t check_statement(const struct site *site, size_t owner)
         int size = snprintf(start, sizeof start, "\"name\":\"w%zu\",\"shares\":", miner);
         const char *row = strstr(text, start);
         double work = site_load_work(site->load, miner);
-        right += row != NULL && fabs(strtod(row + size, NULL) - work) < SITE_DIFFICULTY / 2;
+        right += row != nullptr && fabs(strtod(row + size, nullptr) - work) < SITE_DIFFICULTY / 2;
     }
     free(text);
     return right;
@@ -271,16 +271,16 @@ static const char *run_command(const struct site *site, const char *name, const 
     static char text[1 << 20];
     char program[PROCESS_PATH_SIZE];
     process_path("shoal", program);
-    const char *argv[] = {program, name, "--data", site->scene->data, argument, NULL};
-    if (!process_ask(argv, text, sizeof text) && getenv("SHOAL_MEASURED") == NULL)
+    const char *argv[] = {program, name, "--data", site->scene->data, argument, nullptr};
+    if (!process_ask(argv, text, sizeof text) && getenv("SHOAL_MEASURED") == nullptr)
         process_fail("shoal %s has failed", name);
     return text;
 }
 
 static void report(struct site *site)
 {
-    const char *text = run_command(site, "report", NULL);
-    if (strstr(text, " #1 ") == NULL && getenv("SHOAL_MEASURED") == NULL)
+    const char *text = run_command(site, "report", nullptr);
+    if (strstr(text, " #1 ") == nullptr && getenv("SHOAL_MEASURED") == nullptr)
         process_fail("the fault report lacks the recording");
     site->report_kb = (double)strlen(text) / 1e3;
 }
@@ -288,7 +288,7 @@ static void report(struct site *site)
 static void drain(struct site *site)
 {
     site_load_expect_close(site->load);
-    run_command(site, "drain", NULL);
+    run_command(site, "drain", nullptr);
     await_all(site, &site->counts->closed, "were sent away");
 }
 
@@ -350,7 +350,7 @@ static void print_results(struct bench *bench, const struct site *site)
     printf("%.0f stale shares\n", site->stale);
     // A baseline that falls behind after a block must still give its figures. A brief run may
     // share its cores with other tests.
-    if (site->stale > 0 && !bench_is_brief() && getenv("SHOAL_MEASURED") == NULL)
+    if (site->stale > 0 && !bench_is_brief() && getenv("SHOAL_MEASURED") == nullptr)
         process_fail("the node has refused shares as stale");
     if (site->wrong_workers > 0)
         process_fail("the statements lack shares");
@@ -359,7 +359,7 @@ static void print_results(struct bench *bench, const struct site *site)
 static size_t read_miners(void)
 {
     const char *text = getenv("SITE_MINERS");
-    size_t miners = text == NULL ? BENCH_SIZE(MINERS, 500) : strtoul(text, NULL, 10);
+    size_t miners = text == nullptr ? BENCH_SIZE(MINERS, 500) : strtoul(text, nullptr, 10);
     if (miners == 0 || miners > MINERS || miners % SITE_MINERS_PER_ADDRESS != 0)
         process_fail("SITE_MINERS must be a multiple of %d, up to %d", SITE_MINERS_PER_ADDRESS,
                      MINERS);
@@ -381,6 +381,6 @@ static int measure_all(struct bench *bench, const char *folder)
 
 int main(int argc, char **argv)
 {
-    const struct supervised what = {ROUNDS_DEFAULT, ROUNDS_MAX, SECONDS_MAX, measure_all, NULL};
+    const struct supervised what = {ROUNDS_DEFAULT, ROUNDS_MAX, SECONDS_MAX, measure_all, nullptr};
     return supervise(&what, argc, argv);
 }

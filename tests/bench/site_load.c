@@ -61,7 +61,7 @@ struct site_connection {
     int fd;
     struct site_miner *miners;
     size_t count;
-    struct site_proxy *proxy; // NULL: a device
+    struct site_proxy *proxy; // nullptr: a device
     struct buffer in, out;
     uint32_t events; // that epoll watches
 };
@@ -106,9 +106,9 @@ static void replace_job(struct site_job **place, struct site_job *job)
 {
     struct site_job *old = *place;
     *place = job;
-    if (job != NULL)
+    if (job != nullptr)
         job->refs++;
-    if (old == NULL || --old->refs > 0)
+    if (old == nullptr || --old->refs > 0)
         return;
     buffer_clear(&old->line);
     device_job_clear(&old->job);
@@ -119,8 +119,8 @@ static void start_job(struct site_load *load, struct site_miner *miner, struct s
                       bool is_clean)
 {
     struct site_counts *counts = &load->counts;
-    counts->working += miner->job == NULL;
-    load->welcomed += miner->job == NULL && miner == miner->connection->miners;
+    counts->working += miner->job == nullptr;
+    load->welcomed += miner->job == nullptr && miner == miner->connection->miners;
     replace_job(&miner->job, job);
     miner->has_header = false;
     miner->difficulty = miner->difficulty_next;
@@ -157,7 +157,7 @@ static void flush(const struct site_load *load, struct site_connection *connecti
 static struct json *parse(const void *line, size_t size)
 {
     struct json *json = json_parse(line, size, TOKENS_MAX);
-    if (json == NULL)
+    if (json == nullptr)
         process_fail("not JSON: %.*s", (int)size, (const char *)line);
     return json;
 }
@@ -173,7 +173,7 @@ static void receive_line(struct site_load *load, struct site_miner *miner, const
 {
     const char *head_end = line + (size < 64 ? size : 64);
     const char *method = memmem(line, (size_t)(head_end - line), "\"method\":\"", 10);
-    if (method != NULL && strncmp(method + 10, "mining.notify", 13) == 0) {
+    if (method != nullptr && strncmp(method + 10, "mining.notify", 13) == 0) {
         struct site_job *job = memory_new(1, sizeof *job);
         job->line = buffer_init(BUFFER_MAX);
         write_bytes(&job->line, line, size);
@@ -184,12 +184,12 @@ static void receive_line(struct site_load *load, struct site_miner *miner, const
     struct json_value root = json_root(json), result = json_get(root, "result");
     uint64_t id = 0;
     bool is_error = json_is_array(json_get(root, "error"));
-    if (is_error && memmem(line, size, "[21,", 4) != NULL)
+    if (is_error && memmem(line, size, "[21,", 4) != nullptr)
         count_stale(load, miner);
     else if (is_error)
         process_fail("the node says %.*s", (int)size, line);
     else if (json_text_equals(json_get(root, "method"), "mining.set_difficulty"))
-        miner->difficulty_next = strtod((const char *)memchr(line, '[', size) + 1, NULL);
+        miner->difficulty_next = strtod((const char *)memchr(line, '[', size) + 1, nullptr);
     else if (json_is_array(result))
         load_read_extranonce(result, &miner->extranonce);
     else if (json_to_u64(json_get(root, "id"), &id) && id > 2)
@@ -200,7 +200,7 @@ static void receive_line(struct site_load *load, struct site_miner *miner, const
 static size_t receive_lines(struct site_load *load, struct site_connection *connection)
 {
     const char *text = (const char *)connection->in.data, *at = text, *end;
-    while ((end = memchr(at, '\n', connection->in.size - (size_t)(at - text))) != NULL) {
+    while ((end = memchr(at, '\n', connection->in.size - (size_t)(at - text))) != nullptr) {
         receive_line(load, connection->miners, at, (size_t)(end - at));
         at = end + 1;
     }
@@ -258,7 +258,7 @@ static struct site_group *get_group(struct site_proxy *proxy, uint32_t id)
     }
     if (proxy->groups_count == GROUPS_MAX)
         process_fail("a proxy has more groups than addresses");
-    proxy->groups[proxy->groups_count] = (struct site_group){id, NULL};
+    proxy->groups[proxy->groups_count] = (struct site_group){id, nullptr};
     return &proxy->groups[proxy->groups_count++];
 }
 
@@ -315,13 +315,14 @@ static void receive_work(struct site_load *load, struct site_connection *connect
     uint32_t id = message->changed_channel_id; // all of these messages begin with it
     bool is_group = id > connection->count;
     struct v2_optional_u32 time = {.is_set = false};
-    struct site_job *job = message->type == V2_SET_NEW_PREV_HASH ? NULL : read_job(message, &time);
+    struct site_job *job =
+        message->type == V2_SET_NEW_PREV_HASH ? nullptr : read_job(message, &time);
     struct site_miner *miner =
         is_group ? get_group(connection->proxy, id)->first : &connection->miners[id - 1];
-    if (miner == NULL)
+    if (miner == nullptr)
         process_fail("a job is for no channel");
-    for (; miner != NULL; miner = is_group ? miner->next_in_group : NULL) {
-        if (job == NULL) {
+    for (; miner != nullptr; miner = is_group ? miner->next_in_group : nullptr) {
+        if (job == nullptr) {
             miner->future->job.prev = block->prev_hash;
             miner->future->job.bits = block->nbits;
             miner->future->job.time = block->min_ntime;
@@ -339,8 +340,8 @@ static void receive_work(struct site_load *load, struct site_connection *connect
 // Stratum V1 has error 21 for both.
 static bool is_stale(const struct v2_bytes *code)
 {
-    return memmem(code->data, code->size, "stale-share", 11) != NULL ||
-           memmem(code->data, code->size, "invalid-job-id", 14) != NULL;
+    return memmem(code->data, code->size, "stale-share", 11) != nullptr ||
+           memmem(code->data, code->size, "invalid-job-id", 14) != nullptr;
 }
 
 static void receive_message(struct site_load *load, struct site_connection *connection,
@@ -372,7 +373,7 @@ static size_t receive_frames(struct site_load *load, struct site_connection *con
     struct v2_message message;
     enum v2_frame_result result;
     if (!connection->proxy->has_keys) {
-        if (read_view(&input, V2_NOISE_ANSWER_SIZE) == NULL)
+        if (read_view(&input, V2_NOISE_ANSWER_SIZE) == nullptr)
             return 0;
         open_channels(load, connection);
     }
@@ -398,11 +399,11 @@ static void hang_up(struct site_connection *connection)
     connection->events = 0;
     buffer_clear(&connection->in);
     buffer_clear(&connection->out);
-    if (connection->proxy != NULL)
+    if (connection->proxy != nullptr)
         v2_frame_reader_clear(&connection->proxy->reader);
     for (size_t i = 0; i < connection->count; i++) {
-        replace_job(&connection->miners[i].job, NULL);
-        replace_job(&connection->miners[i].future, NULL);
+        replace_job(&connection->miners[i].job, nullptr);
+        replace_job(&connection->miners[i].future, nullptr);
     }
 }
 
@@ -414,7 +415,7 @@ static void serve(struct site_load *load, struct site_connection *connection)
     ssize_t size = recv(connection->fd, bytes, sizeof bytes, 0);
     if (size == 0 || (size < 0 && errno != EAGAIN)) {
         // On a busy machine, a login can exceed the node's time limit. Devices then try again.
-        if (load->state == SITE_CONNECTED && connection->miners->job == NULL) {
+        if (load->state == SITE_CONNECTED && connection->miners->job == nullptr) {
             hang_up(connection);
             dial(load, (size_t)(connection - load->connections));
             return;
@@ -428,7 +429,7 @@ static void serve(struct site_load *load, struct site_connection *connection)
     }
     if (size > 0) {
         write_bytes(&connection->in, bytes, (size_t)size);
-        buffer_consume(&connection->in, connection->proxy == NULL
+        buffer_consume(&connection->in, connection->proxy == nullptr
                                             ? receive_lines(load, connection)
                                             : receive_frames(load, connection));
     }
@@ -450,7 +451,7 @@ static void dial(struct site_load *load, size_t index)
     connection->in = buffer_init(BUFFER_MAX);
     connection->out = buffer_init(BUFFER_MAX);
     struct site_proxy *proxy = connection->proxy;
-    if (proxy != NULL) {
+    if (proxy != nullptr) {
         *proxy = (struct site_proxy){.is_extended = index % 2 == 1};
         v2_key_init(&proxy->key, &load->env);
         write_bytes(&connection->out, proxy->key.encoded.bytes, sizeof proxy->key.encoded.bytes);
@@ -513,7 +514,7 @@ static void submit(struct site_load *load, struct site_miner *miner, bool is_gra
     size_t rolled_size = miner->extranonce.second_size;
     miner->work += miner->difficulty;
     load->counts.sent++;
-    if (connection->proxy == NULL) {
+    if (connection->proxy == nullptr) {
         char user[LOAD_USER_SIZE];
         write_user(load, miner, user);
         write_format(&connection->out,
@@ -525,7 +526,7 @@ static void submit(struct site_load *load, struct site_miner *miner, bool is_gra
             .type = job->has_root ? V2_SUBMIT_STANDARD : V2_SUBMIT_EXTENDED,
             .submit = {.channel_id = (uint32_t)(miner - connection->miners) + 1,
                        .sequence_number = miner->nonce,
-                       .job_id = (uint32_t)strtoul(job->id, NULL, 10),
+                       .job_id = (uint32_t)strtoul(job->id, nullptr, 10),
                        .nonce = nonce,
                        .ntime = job->time,
                        .version = job->version,
@@ -549,7 +550,7 @@ static void submit_due(struct site_load *load)
         if (is_grain)
             load->grain_ns = now_ns + GRAIN_MS * 1e6;
         submit(load, miner, is_grain);
-        if (miner->connection->proxy == NULL)
+        if (miner->connection->proxy == nullptr)
             flush(load, miner->connection);
     }
     for (size_t i = 0; i < load->proxies_count; i++)
@@ -585,7 +586,7 @@ struct site_load *site_load_new(struct scene *scene, size_t miners, size_t devic
                                .proxies_count = proxies,
                                .waiting_max = net_backlog_max() / 2};
     load->connections = memory_new(load->connections_count, sizeof *load->connections);
-    if (load->epoll < 0 || !net_env_init(&load->env, NULL))
+    if (load->epoll < 0 || !net_env_init(&load->env, nullptr))
         process_fail("the miners cannot start");
     for (size_t i = 0; i < miners; i++) {
         bool is_device = i < devices;
@@ -595,7 +596,7 @@ struct site_load *site_load_new(struct scene *scene, size_t miners, size_t devic
         if (connection->count++ > 0)
             continue;
         connection->miners = &load->miners[i];
-        connection->proxy = is_device ? NULL : memory_new(1, sizeof *connection->proxy);
+        connection->proxy = is_device ? nullptr : memory_new(1, sizeof *connection->proxy);
     }
     return load;
 }

@@ -32,9 +32,9 @@ static int ask_document(uint16_t port, const char *name, const char *address)
 {
     char path[256];
     const char *place = strchr(name, '@');
-    int before = (int)(place == NULL ? strlen(name) : (size_t)(place - name));
-    snprintf(path, sizeof path, "/api/v1/%.*s%s%s", before, name, place == NULL ? "" : address,
-             place == NULL ? "" : place + 1);
+    int before = (int)(place == nullptr ? strlen(name) : (size_t)(place - name));
+    snprintf(path, sizeof path, "/api/v1/%.*s%s%s", before, name, place == nullptr ? "" : address,
+             place == nullptr ? "" : place + 1);
     return web_load_ask(port, path);
 }
 
@@ -92,10 +92,10 @@ static bool answer_message(int fd, volatile uint64_t *absent_count)
         size += (size_t)count;
         text[size] = '\0';
         const char *body = strstr(text, "\r\n\r\n"), *length = strcasestr(text, "content-length:");
-        if (body != NULL && length != NULL)
-            whole = (size_t)(body + 4 - text) + strtoul(length + 15, NULL, 10);
+        if (body != nullptr && length != nullptr)
+            whole = (size_t)(body + 4 - text) + strtoul(length + 15, nullptr, 10);
     }
-    *absent_count += strstr(text, title) != NULL;
+    *absent_count += strstr(text, title) != nullptr;
     return send(fd, answer, sizeof answer - 1, MSG_NOSIGNAL) > 0;
 }
 
@@ -106,7 +106,7 @@ static bool answer_message(int fd, volatile uint64_t *absent_count)
     if (bind(listener, (const struct sockaddr *)&address, sizeof address) != 0 ||
         listen(listener, 16) != 0)
         process_fail("the ntfy server cannot listen: %s", strerror(errno));
-    while ((fd = accept(listener, NULL, NULL)) >= 0) {
+    while ((fd = accept(listener, nullptr, nullptr)) >= 0) {
         while (answer_message(fd, absent_count))
             continue;
         close(fd);
@@ -117,7 +117,7 @@ static bool answer_message(int fd, volatile uint64_t *absent_count)
 const volatile uint64_t *site_start_ntfy(uint16_t port, int *pid)
 {
     void *shared =
-        mmap(NULL, sizeof(uint64_t), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+        mmap(nullptr, sizeof(uint64_t), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     if (shared == MAP_FAILED)
         process_fail("mmap: %s", strerror(errno));
     *pid = process_fork_bound();

@@ -35,7 +35,7 @@
 #define CGROUPS      "/sys/fs/cgroup/memory"
 
 struct start {
-    const char *pools; // NULL: in the temporary folder
+    const char *pools; // nullptr: in the temporary folder
     double memory_mb;
     char cgroup[PROCESS_PATH_SIZE]; // "": the system refuses one, or the run is brief
 };
@@ -46,17 +46,17 @@ static double read_number(const char *folder, const char *name)
     char path[2 * PROCESS_PATH_SIZE], text[256];
     snprintf(path, sizeof path, "%s/%s", folder, name);
     FILE *file = fopen(path, "r");
-    if (file == NULL || fgets(text, sizeof text, file) == NULL)
+    if (file == nullptr || fgets(text, sizeof text, file) == nullptr)
         process_fail("cannot read %s", path);
     fclose(file);
-    return strtod(text, NULL);
+    return strtod(text, nullptr);
 }
 
 // Runs a script of the shell with two arguments.
 static void run_script(const char *script, const char *first, const char *second)
 {
     char said[256];
-    process_output((const char *[]){"/bin/sh", "-ec", script, "sh", first, second, NULL}, said,
+    process_output((const char *[]){"/bin/sh", "-ec", script, "sh", first, second, nullptr}, said,
                    sizeof said);
 }
 
@@ -65,14 +65,14 @@ static void make_cgroup(struct start *start)
 {
     char line[PROCESS_PATH_SIZE];
     FILE *file = fopen("/proc/self/cgroup", "r");
-    while (file != NULL && fgets(line, sizeof line, file) != NULL) {
+    while (file != nullptr && fgets(line, sizeof line, file) != nullptr) {
         const char *own = strstr(line, ":memory:");
         line[strcspn(line, "\n")] = '\0';
-        if (own != NULL)
+        if (own != nullptr)
             snprintf(start->cgroup, sizeof start->cgroup, CGROUPS "%.400s/start-bench-%d",
                      own + strlen(":memory:"), (int)getpid());
     }
-    if (file != NULL)
+    if (file != nullptr)
         fclose(file);
     if (mkdir(start->cgroup, 0700) != 0)
         start->cgroup[0] = '\0';
@@ -84,7 +84,7 @@ static void write_limited(const struct start *start, const char *path)
     char shoal[PROCESS_PATH_SIZE];
     process_path("shoal", shoal);
     FILE *file = fopen(path, "w");
-    if (file == NULL)
+    if (file == nullptr)
         process_fail("cannot create %s", path);
     fprintf(file,
             "#!/bin/sh -e\ngroup='%s'\necho %.0f >\"$group/memory.limit_in_bytes\"\n"
@@ -98,7 +98,8 @@ static void write_limited(const struct start *start, const char *path)
 // The mount and its loop device end with the last process of this namespace.
 static void mount_disk(const char *folder, const char *disk)
 {
-    if (unshare(CLONE_NEWNS) != 0 || mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) != 0)
+    if (unshare(CLONE_NEWNS) != 0 ||
+        mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0)
         process_fail("no mount namespace (%s): run it as root", strerror(errno));
     run_script("truncate -s 2G \"$1/image\"; mkfs.ext4 -q -E lazy_itable_init=0 \"$1/image\"\n"
                "mkdir \"$2\"; mount -o loop \"$1/image\" \"$2\"",
@@ -204,7 +205,8 @@ static int measure(struct bench *bench, const char *folder)
     char grown[PROCESS_PATH_SIZE], disk[PROCESS_PATH_SIZE], limited[PROCESS_PATH_SIZE];
     char chain[PROCESS_PATH_SIZE], path[2 * PROCESS_PATH_SIZE];
     struct life_scene scene;
-    grown_pool_find(&spec, start->pools != NULL ? start->pools : folder, "bitcoin-90-days", grown);
+    grown_pool_find(&spec, start->pools != nullptr ? start->pools : folder, "bitcoin-90-days",
+                    grown);
     snprintf(disk, sizeof disk, "%s/disk", folder);
     snprintf(limited, sizeof limited, "%s/limited", folder);
     mount_disk(folder, disk);
@@ -231,7 +233,7 @@ int main(int argc, char **argv)
         if (i + 1 < argc && strcmp(argv[i], "--pools") == 0)
             start.pools = argv[i + 1];
         else if (i + 1 < argc && strcmp(argv[i], "--memory") == 0)
-            start.memory_mb = strtod(argv[i + 1], NULL);
+            start.memory_mb = strtod(argv[i + 1], nullptr);
         else
             process_fail("usage: [--pools FOLDER] [--memory MB]");
     }

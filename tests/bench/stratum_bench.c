@@ -36,14 +36,14 @@ static size_t on_send(void *context, uint64_t session, const void *bytes, size_t
     struct bench_engine *engine = context;
     const char *text = bytes;
     engine->answers++;
-    if (engine->v2 != NULL)
+    if (engine->v2 != nullptr)
         v2_miner_receive(engine->v2, session, bytes, size);
     if (!engine->is_listening)
         return 0;
     // A job follows an answer only rarely, and is longer than any answer.
     static const char notify[] = "\"mining.notify\",\"params\":[\"";
-    const char *at = size > 200 ? memmem(text, size, notify, sizeof(notify) - 1) : NULL;
-    if (at != NULL)
+    const char *at = size > 200 ? memmem(text, size, notify, sizeof(notify) - 1) : nullptr;
+    if (at != nullptr)
         memcpy(engine->line_job, at + sizeof(notify) - 1, 8);
     return 0;
 }
@@ -159,7 +159,7 @@ static struct job *make_job(struct bench_engine *engine, bool is_early)
                                .payee = {.payout = {.size = 22}},
                                .commitment.grain_target =
                                    target_from_difficulty(1, pow_algorithm(POW_SHA256D))};
-    return job_hold(&wanted, (struct bytes_view){NULL, 0}, &(struct job_secret){});
+    return job_hold(&wanted, (struct bytes_view){nullptr, 0}, &(struct job_secret){});
 }
 
 static bool check(struct bench_engine *engine, const struct job *job)
@@ -263,7 +263,7 @@ static bool submit_ours(void *context)
 static bool submit_after_recording(void *context)
 {
     struct bench_engine *engine = context;
-    if (stratum_recording(engine->stratum) == NULL)
+    if (stratum_recording(engine->stratum) == nullptr)
         stratum_record(engine->stratum, "worker",
                        (struct now){.mono = {engine->now.mono.ms - RECORDING_WAIT_MS}});
     return submit_ours(context);
@@ -290,7 +290,7 @@ static bool parse_general(void *context)
     for (size_t i = 0; i < BATCH; i++) {
         engine_write_nonce(engine);
         struct json *json = json_parse(engine->line, engine->line_size - 1, 64);
-        if (json == NULL)
+        if (json == nullptr)
             return false;
         engine->accepted += json_size(json_get(json_root(json), "params"));
         json_free(json);
@@ -372,14 +372,14 @@ int main(int argc, char **argv)
     if (!bench_init(&bench, ROUNDS, argc, argv))
         return 2;
     struct bench_engine *engine = calloc(1, sizeof(*engine));
-    assert(engine != NULL);
+    assert(engine != nullptr);
     engine->now = (struct now){{1000000}, {INT64_C(1700000000000)}};
     engine->is_listening = true;
     make_work(engine);
     make_line(engine);
     make_engine(engine);
     engine->own_work = workbase_new(&engine->work, 1, engine->now.mono);
-    assert(engine->own_work != NULL);
+    assert(engine->own_work != nullptr);
     engine->job = make_job(engine, false);
     engine->early_job = make_job(engine, true);
     engine->session = engine_open_session(engine, "bench/1");

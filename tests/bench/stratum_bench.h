@@ -23,7 +23,7 @@ struct bench_engine {
     size_t answers;
     size_t accepted;
     bool is_listening;   // the bench reads the engine's messages
-    struct v2_miner *v2; // the Stratum V2 miner that receives messages; NULL: none
+    struct v2_miner *v2; // the Stratum V2 miner that receives messages; nullptr: none
 
     struct stratum_work work;
     uint8_t prefix[4096];

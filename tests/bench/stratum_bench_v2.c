@@ -110,7 +110,7 @@ static void open_miner(struct bench_engine *engine, struct v2_miner *miner,
     engine->v2 = miner;
     set_up(engine, miner);
     open_channel(engine, miner, type);
-    engine->v2 = NULL;
+    engine->v2 = nullptr;
 }
 
 static void close_miner(struct bench_engine *engine, struct v2_miner *miner)
@@ -241,7 +241,7 @@ static void print_memory(struct bench *bench, const char *what, double bytes, do
 static void run_connections(struct bench *bench, struct bench_engine *engine, double v1_ms)
 {
     struct v2_miner *miners = calloc(ENGINE_MINERS, sizeof *miners);
-    assert(miners != NULL);
+    assert(miners != nullptr);
     double before = heap_used();
     for (size_t i = 0; i < ENGINE_MINERS; i++) {
         open_miner(engine, &miners[i], V2_OPEN_STANDARD_CHANNEL);

@@ -15,7 +15,7 @@
 static void bury_all(pid_t pid)
 {
     kill(-pid, SIGKILL);
-    while (wait(NULL) > 0 || errno == EINTR)
+    while (wait(nullptr) > 0 || errno == EINTR)
         continue;
 }
 
@@ -25,7 +25,7 @@ static bool await_child(pid_t pid, const sigset_t *signals, int seconds_max, int
 {
     const struct timespec patience = {.tv_sec = seconds_max};
     int signal;
-    while ((signal = sigtimedwait(signals, NULL, &patience)) == SIGCHLD) {
+    while ((signal = sigtimedwait(signals, nullptr, &patience)) == SIGCHLD) {
         pid_t ended;
         while ((ended = waitpid(-1, status, WNOHANG)) > 0) {
             if (ended == pid)
@@ -41,7 +41,7 @@ static int run_child(const struct supervised *what, struct bench *bench, const c
                      const sigset_t *signals)
 {
     prctl(PR_SET_CHILD_SUBREAPER, 1);
-    fflush(NULL);
+    fflush(nullptr);
     pid_t parent = getpid();
     pid_t pid = fork();
     if (pid < 0) {
@@ -50,7 +50,7 @@ static int run_child(const struct supervised *what, struct bench *bench, const c
     }
     if (pid == 0) {
         setpgid(0, 0);
-        sigprocmask(SIG_UNBLOCK, signals, NULL);
+        sigprocmask(SIG_UNBLOCK, signals, nullptr);
         if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent)
             _exit(2);
         exit(what->run(bench, folder));
@@ -78,7 +78,7 @@ int supervise(const struct supervised *what, int argc, char **argv)
     sigaddset(&signals, SIGINT);
     sigaddset(&signals, SIGTERM);
     sigaddset(&signals, SIGCHLD);
-    sigprocmask(SIG_BLOCK, &signals, NULL);
+    sigprocmask(SIG_BLOCK, &signals, nullptr);
     const struct test_folder folder = test_folder_new();
     int status = run_child(what, &bench, folder.path, &signals);
     test_folder_remove(&folder);

@@ -35,7 +35,7 @@
 
 struct tax {
     struct bench *bench;
-    const char *grown; // NULL: in the temporary folder
+    const char *grown; // nullptr: in the temporary folder
     struct life_scene scene;
     char *file;
     size_t failed;
@@ -43,7 +43,7 @@ struct tax {
 
 struct tax_case {
     const char *what;
-    const char *whose; // an address, --all or NULL
+    const char *whose; // an address, --all or nullptr
     const char *from, *to;
     size_t runs;
     bool is_empty;
@@ -61,14 +61,14 @@ static void measure(struct tax *tax, const struct tax_case *asked)
     char program[PROCESS_PATH_SIZE], what[200];
     process_path("shoal", program);
     const char *argv[] = {program,     "payouts", "--csv",   "--data",     node->data, "--from",
-                          asked->from, "--to",    asked->to, asked->whose, NULL};
+                          asked->from, "--to",    asked->to, asked->whose, nullptr};
     size_t made = 0;
     double read_mb = 0, begin_ns = bench_now_ns();
     for (size_t i = 0; i < asked->runs; i++) {
         double before = process_read(node->pid);
         // Rows of payments begin with their year.
         made += process_ask(argv, tax->file, FILE_SIZE_MAX) &&
-                (strstr(tax->file, "\n2") == NULL) == asked->is_empty;
+                (strstr(tax->file, "\n2") == nullptr) == asked->is_empty;
         double run_mb = (process_read(node->pid) - before) / 1e6;
         read_mb = run_mb > read_mb ? run_mb : read_mb;
     }
@@ -88,7 +88,7 @@ static void mine_one_share(const struct tax *tax, const char *user)
     snprintf(url, sizeof url, "127.0.0.1:%u", tax->scene.server.process->stratum_port);
     const char *argv[] = {program,      "--url",         url,        "--user", user,
                           "--password", "d=0.000000001", "--shares", "1",      "--seconds",
-                          "60",         "--scrypt",      "--report", "0",      NULL};
+                          "60",         "--scrypt",      "--report", "0",      nullptr};
     if (!process_ask(argv, report, sizeof report))
         process_fail("the node has accepted no share of the miner");
 }
@@ -106,9 +106,9 @@ static void measure_with_miner(struct tax *tax, int64_t today)
     calendar_write_day(today - DAYS_AGO, CALENDAR_YEAR, year);
     calendar_write_day(today - DAYS_AGO, CALENDAR_MONTH, month);
     const struct tax_case cases[] = {
-        {"a year", NULL, year, year, RUNS, false},
-        {"five years", NULL, "1970", "9999", 1, false},
-        {"a year without payments", NULL, "2010", "2010", 1, true},
+        {"a year", nullptr, year, year, RUNS, false},
+        {"five years", nullptr, "1970", "9999", 1, false},
+        {"a year without payments", nullptr, "2010", "2010", 1, true},
         {"a year of one address", address, year, year, 1, false},
         {"a month of the whole pool", "--all", month, month, 1, false},
         {"a year of the whole pool", "--all", year, year, 1, false},
@@ -150,7 +150,7 @@ static int measure_all(struct bench *bench, const char *folder)
     pid_t busy[BUSY_COUNT];
     snprintf(grown, sizeof grown, "%s/grown", folder);
     tax->bench = bench;
-    tax->grown = tax->grown != NULL ? tax->grown : grown;
+    tax->grown = tax->grown != nullptr ? tax->grown : grown;
     tax->file = memory_new(FILE_SIZE_MAX, 1);
     grow(tax->grown);
     life_open(&tax->scene, tax->grown, folder);
@@ -162,7 +162,7 @@ static int measure_all(struct bench *bench, const char *folder)
     process_pin(tax->scene.set.daemon_pid, false);
     process_pin(0, false);
     life_forget_turns(&tax->scene.server);
-    measure(tax, &(struct tax_case){"a node without miners", NULL, "1970", "9999", 1, true});
+    measure(tax, &(struct tax_case){"a node without miners", nullptr, "1970", "9999", 1, true});
     measure_with_miner(tax, calendar_day(wall_seconds(clock_now().wall), 0));
     row(tax, "tax file: longest turn", life_longest_turn_ms(&tax->scene.server), "ms", TURN_BAR_MS);
     if (tax->failed > 0)
@@ -176,7 +176,7 @@ static int measure_all(struct bench *bench, const char *folder)
 
 int main(int argc, char **argv)
 {
-    struct tax tax = {.grown = argc > 1 ? argv[1] : NULL};
+    struct tax tax = {.grown = argc > 1 ? argv[1] : nullptr};
     if (argc > 2)
         process_fail("usage: [FOLDER]");
     const struct supervised what = {.rounds = 1,

@@ -31,7 +31,7 @@ static void start_clients(const struct scene *scene, struct crowd *crowd)
     snprintf(stratum, sizeof stratum, "%u", scene->node.port);
     snprintf(http, sizeof http, "%u", scene->http_port);
     const char *argv[] = {program, "--stratum", stratum, "--user",    ADDRESS, "--http",
-                          http,    "--control", control, "--clients", CLIENTS, NULL};
+                          http,    "--control", control, "--clients", CLIENTS, nullptr};
     crowd->clients = process_start(argv, log);
 }
 
@@ -41,7 +41,7 @@ static void start_peers(const struct scene *scene, struct crowd *crowd)
     char pool[PROCESS_PATH_SIZE], id[128], port[16];
     process_path("shoal", program);
     scene_path(scene, "pool", pool);
-    const char *id_argv[] = {program, "pool", "check", pool, NULL};
+    const char *id_argv[] = {program, "pool", "check", pool, nullptr};
     process_output(id_argv, id, sizeof id);
     id[strcspn(id, "\n")] = '\0';
     process_path("../tests/bad_peer", program);
@@ -50,7 +50,7 @@ static void start_peers(const struct scene *scene, struct crowd *crowd)
     snprintf(port, sizeof port, "%u", scene->peer_port);
     const char *argv[] = {program, "--way",     "deaf", "--port",    port,    "--victim",
                           key,     "--pool-id", id,     "--members", CLIENTS, "--addresses",
-                          CLIENTS, "--seconds", "120",  NULL};
+                          CLIENTS, "--seconds", "120",  nullptr};
     crowd->peers = process_start(argv, log);
 }
 
@@ -118,6 +118,6 @@ static int measure_all(struct bench *bench, const char *folder)
 int main(int argc, char **argv)
 {
     const struct supervised what = {ROUNDS_DEFAULT, SUBMIT_WAIT_ROUNDS_MAX, SECONDS_MAX,
-                                    measure_all, NULL};
+                                    measure_all, nullptr};
     return supervise(&what, argc, argv);
 }

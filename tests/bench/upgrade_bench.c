@@ -46,7 +46,7 @@ static pid_t ask_upgrade(const struct scene *scene)
     char program[PROCESS_PATH_SIZE], log[PROCESS_PATH_SIZE];
     process_path("shoal", program);
     scene_path(scene, "upgrade.log", log);
-    const char *argv[] = {program, "upgrade", "--data", scene->data, NULL};
+    const char *argv[] = {program, "upgrade", "--data", scene->data, nullptr};
     return process_start(argv, log);
 }
 
@@ -97,7 +97,7 @@ static double longest_silence(struct scene *scene, struct work_lines lines[MINER
         process_fail("%zu submits, %llu answers", count, (unsigned long long)load->answers);
     // Beside other tests, the upgrade can outlast the submits.
     if (bench_is_brief())
-        waitpid(command, NULL, 0);
+        waitpid(command, nullptr, 0);
     return silence.longest_ns / 1e6;
 }
 
@@ -108,10 +108,10 @@ static pid_t successor_of(const struct scene *scene)
     char *text = memory_new(TEXT_SIZE, 1);
     int64_t pid = 0;
     process_path("shoal", program);
-    const char *argv[] = {program, "status", "--json", "--data", scene->data, NULL};
+    const char *argv[] = {program, "status", "--json", "--data", scene->data, nullptr};
     process_output(argv, text, TEXT_SIZE);
     struct json *json = json_parse(text, strlen(text), TOKENS);
-    if (json != NULL)
+    if (json != nullptr)
         json_to_i64(json_get(json_get(json_root(json), "upgrade"), "process"), &pid);
     json_free(json);
     free(text);
@@ -153,6 +153,6 @@ static int measure_all(struct bench *bench, const char *folder)
 
 int main(int argc, char **argv)
 {
-    const struct supervised what = {ROUNDS_DEFAULT, ROUNDS_MAX, SECONDS_MAX, measure_all, NULL};
+    const struct supervised what = {ROUNDS_DEFAULT, ROUNDS_MAX, SECONDS_MAX, measure_all, nullptr};
     return supervise(&what, argc, argv);
 }

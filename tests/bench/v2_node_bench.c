@@ -58,14 +58,14 @@ static struct run run_miners(const struct scene *scene, const struct kind *kind,
                           "--connections",  SUBMITTERS,
                           "--report",       "0",
                           "--json",         kind->options[0],
-                          kind->options[1], NULL};
+                          kind->options[1], nullptr};
     double begin = process_loop_cpu_ns(scene->node_pid);
     process_output(argv, report, sizeof report);
     struct run run = {.cpu_us = (process_loop_cpu_ns(scene->node_pid) - begin) / 1e3};
     const char *accepted = strstr(report, ACCEPTED);
-    if (accepted == NULL)
+    if (accepted == nullptr)
         process_fail("no report of the miner: %s", report);
-    run.accepted = strtod(accepted + strlen(ACCEPTED), NULL);
+    run.accepted = strtod(accepted + strlen(ACCEPTED), nullptr);
     return run;
 }
 
@@ -118,9 +118,9 @@ static pid_t start_devices(const struct scene *scene, const char *option, const 
     char program[PROCESS_PATH_SIZE], url[64];
     process_path("miner", program);
     snprintf(url, sizeof url, "127.0.0.1:%u", scene->node.port);
-    const char *argv[] = {
-        program,      "--url", url,      "--connections", DEVICES, "--user", ADDRESS ".w%n",
-        "--hashrate", "1000",  "--json", "--report",      "0.1",   option,   NULL};
+    const char *argv[] = {program,    "--url",        url,          "--connections", DEVICES,
+                          "--user",   ADDRESS ".w%n", "--hashrate", "1000",          "--json",
+                          "--report", "0.1",          option,       nullptr};
     pid_t pid = process_start(argv, log);
     const struct sched_param none = {.sched_priority = 0};
     // Beside other tests, a process of idle priority might never run.
@@ -136,12 +136,12 @@ static double read_seconds(const char *log)
     snprintf(all, sizeof all, "\"connections\":%s,", DEVICES);
     double seconds = 0;
     FILE *file = fopen(log, "r");
-    while (file != NULL && seconds <= 0 && fgets(line, sizeof line, file) != NULL) {
+    while (file != nullptr && seconds <= 0 && fgets(line, sizeof line, file) != nullptr) {
         const char *time = strstr(line, "\"seconds\":");
-        if (time != NULL && strstr(line, all) != NULL)
-            seconds = strtod(time + strlen("\"seconds\":"), NULL);
+        if (time != nullptr && strstr(line, all) != nullptr)
+            seconds = strtod(time + strlen("\"seconds\":"), nullptr);
     }
-    if (file != NULL)
+    if (file != nullptr)
         fclose(file);
     return seconds;
 }
@@ -194,10 +194,10 @@ static void print_others(struct bench *bench, struct others *others, struct subm
                             .ours = bench_median(others->waits.p99, bench->rounds),
                             .baseline_name = "without",
                             .baseline = bench_median(quiet->p99, bench->rounds)};
-    if (others->flood != NULL)
+    if (others->flood != nullptr)
         row.most = FLOOD_BAR_MS;
     bench_row_print(bench, &row);
-    if (others->flood != NULL)
+    if (others->flood != nullptr)
         return;
     row.baseline_name = "bare server meanwhile";
     row.baseline = bench_median(others->echo.p99, bench->rounds);
@@ -218,7 +218,7 @@ static void measure_others(struct bench *bench, struct scene *scene)
     for (size_t i = 0; i < bench->rounds; i++) {
         submit_wait_measure(scene, &quiet, i);
         for (size_t j = 0; j < count; j++)
-            (all[j].flood != NULL ? measure_flood : measure_return)(scene, &all[j], i);
+            (all[j].flood != nullptr ? measure_flood : measure_return)(scene, &all[j], i);
     }
     struct bench_row row = {.what = "return: until 10 000 devices of Stratum V2 have work",
                             .unit = "s",
@@ -243,6 +243,6 @@ static int measure_all(struct bench *bench, const char *folder)
 int main(int argc, char **argv)
 {
     const struct supervised what = {ROUNDS_DEFAULT, SUBMIT_WAIT_ROUNDS_MAX, SECONDS_MAX,
-                                    measure_all, NULL};
+                                    measure_all, nullptr};
     return supervise(&what, argc, argv);
 }

@@ -99,6 +99,6 @@ static int measure_all(struct bench *bench, const char *folder)
 int main(int argc, char **argv)
 {
     const struct supervised what = {ROUNDS_DEFAULT, SUBMIT_WAIT_ROUNDS_MAX, SECONDS_MAX,
-                                    measure_all, NULL};
+                                    measure_all, nullptr};
     return supervise(&what, argc, argv);
 }

@@ -59,11 +59,11 @@ static size_t answer_size(const struct answer *answer)
 {
     const char *body = memmem(answer->text, answer->size, "\r\n\r\n", 4);
     const char *length = strcasestr(answer->text, "content-length: ");
-    if (body == NULL)
+    if (body == nullptr)
         return 0;
-    if (memcmp(answer->text, "HTTP/1.1 200", 12) != 0 || length == NULL || length > body)
+    if (memcmp(answer->text, "HTTP/1.1 200", 12) != 0 || length == nullptr || length > body)
         process_fail("the dashboard answers %.100s", answer->text);
-    return (size_t)(body - answer->text) + 4 + strtoul(length + 16, NULL, 10);
+    return (size_t)(body - answer->text) + 4 + strtoul(length + 16, nullptr, 10);
 }
 
 // Takes what is there; true if the answer is whole, which is forgotten with that.
@@ -81,7 +81,7 @@ static bool take(int fd, struct answer *answer, size_t *size)
 static void answer_init(struct answer *answer)
 {
     *answer = (struct answer){.text = malloc(ANSWER_MAX + 1)};
-    if (answer->text == NULL)
+    if (answer->text == nullptr)
         process_fail("out of memory");
 }
 
@@ -113,9 +113,9 @@ double web_load_metric(uint16_t port, const char *name)
     char *text = web_load_get(port, "/metrics");
     snprintf(line, sizeof line, "\n%s ", name);
     const char *found = strstr(text, line);
-    if (found == NULL)
+    if (found == nullptr)
         process_fail("/metrics has no %s", name);
-    double value = strtod(found + strlen(line), NULL);
+    double value = strtod(found + strlen(line), nullptr);
     free(text);
     return value;
 }
@@ -151,7 +151,7 @@ void web_load_overview(uint16_t port, struct web_overview *overview)
     char path[128];
     int fd = dial(port);
     *overview = (struct web_overview){.bytes = 0};
-    for (size_t i = 0; (file = web_file_get(i)) != NULL; i++) {
+    for (size_t i = 0; (file = web_file_get(i)) != nullptr; i++) {
         if (is_of_overview(file))
             load_one(fd, file->path, overview);
     }
@@ -230,7 +230,7 @@ static void read_one(struct web_load *load, uint32_t number)
 [[noreturn]] void web_load_run(uint16_t port)
 {
     struct web_load *load = calloc(1, sizeof *load);
-    if (load == NULL)
+    if (load == nullptr)
         process_fail("out of memory");
     load->epoll = epoll_create1(EPOLL_CLOEXEC);
     for (uint32_t i = 0; i < WEB_READERS; i++)

@@ -104,7 +104,7 @@ static void write_hex(struct buffer *out, const uint8_t *bytes, size_t size)
 // commitment. The node refuses the template if it computes another commitment.
 static void write_coinbase_members(const struct real_tx *coinbase, struct buffer *out)
 {
-    const uint8_t *commitment = NULL;
+    const uint8_t *commitment = nullptr;
     unsigned long long value = 0;
     struct tx_output output;
     for (uint32_t i = 0; tx_output_at(coinbase->bytes, &coinbase->summary, i, &output); i++) {
@@ -114,7 +114,7 @@ static void write_coinbase_members(const struct real_tx *coinbase, struct buffer
             commitment = output.script;
     }
     write_format(out, ",\"coinbasevalue\":%llu", value);
-    if (commitment == NULL)
+    if (commitment == nullptr)
         return;
     write_text(out, ",\"default_witness_commitment\":");
     write_hex(out, commitment, COMMITMENT_SIZE);
@@ -150,7 +150,7 @@ static void write_template(const struct data_file *file, const struct real_block
     write_text(out, "}");
 }
 
-// NULL after a failure. The room is exactly that of the real coinbase, so the node drops
+// nullptr after a failure. The room is exactly that of the real coinbase, so the node drops
 // transactions from a full block if it counts more weight than the real chain.
 static struct block_template *template_of(const struct data_file *file,
                                           const struct real_block *block)
@@ -159,11 +159,11 @@ static struct block_template *template_of(const struct data_file *file,
     struct buffer text = buffer_init(SIZE_MAX);
     write_template(file, block, &text);
     struct json *json = json_parse((const char *)text.data, text.size, TOKENS_MAX);
-    struct block_template *made = NULL;
+    struct block_template *made = nullptr;
     const char *field = "transactions";
     enum template_result result =
-        json == NULL ? TEMPLATE_TOO_LARGE
-                     : block_template_parse(file->chain, json_root(json), &needs, &made, &field);
+        json == nullptr ? TEMPLATE_TOO_LARGE
+                        : block_template_parse(file->chain, json_root(json), &needs, &made, &field);
     json_free(json);
     buffer_clear(&text);
     if (result != TEMPLATE_OK)
@@ -247,7 +247,7 @@ static bool check_work(const struct data_file *file, const struct real_block *bl
     // The node's shares commit to one chain. It tests this after all hashes of the AuxPoW.
     const char *fault = aux_block_fault(file->content.data, file->content.size, &pow);
     bool has_more_chains = block->proof.chains.size > ONE_CHAIN_SIZE;
-    return fault == NULL || (has_more_chains && strstr(fault, "single chain") != NULL) ||
+    return fault == nullptr || (has_more_chains && strstr(fault, "single chain") != nullptr) ||
            data_file_fail(file, "the node refuses its AuxPoW: %s", fault);
 }
 
@@ -271,8 +271,8 @@ static const char *extras_of(const struct real_block *block)
 bool blocks_check(const struct data_file *file)
 {
     struct real_block block = {};
-    struct block_template *made = read_block(file, &block) ? template_of(file, &block) : NULL;
-    if (made == NULL)
+    struct block_template *made = read_block(file, &block) ? template_of(file, &block) : nullptr;
+    if (made == nullptr)
         return false;
     size_t txs_count = made->txs_count + 1;
     struct buffer built = buffer_init(SIZE_MAX);

@@ -24,13 +24,13 @@ static bool read_packed(int fd, struct buffer *content)
     if (pipe2(ends, O_CLOEXEC) != 0)
         return false;
     char program[] = "gzip", option[] = "-d";
-    char *arguments[] = {program, option, NULL};
+    char *arguments[] = {program, option, nullptr};
     posix_spawn_file_actions_t actions;
     pid_t child;
     posix_spawn_file_actions_init(&actions);
     posix_spawn_file_actions_adddup2(&actions, fd, STDIN_FILENO);
     posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO);
-    bool is_started = posix_spawnp(&child, program, &actions, NULL, arguments, environ) == 0;
+    bool is_started = posix_spawnp(&child, program, &actions, nullptr, arguments, environ) == 0;
     posix_spawn_file_actions_destroy(&actions);
     close(ends[1]);
     bool is_read = read_all(ends[0], content);
@@ -45,7 +45,7 @@ bool data_file_read(struct data_file *file, const char *path)
     if (fd < 0)
         return data_file_fail(file, "%s", strerror(errno));
     const char *dot = strrchr(file->name, '.');
-    bool is_packed = dot != NULL && strcmp(dot, ".gz") == 0;
+    bool is_packed = dot != nullptr && strcmp(dot, ".gz") == 0;
     bool is_read = is_packed ? read_packed(fd, &file->content) : read_all(fd, &file->content);
     close(fd);
     if (!is_read || !buffer_reserve(&file->content, 1))

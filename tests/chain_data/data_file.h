@@ -10,7 +10,7 @@
 struct data_file {
     const struct env *env;
     const char *name;
-    const struct chain_params *chain; // NULL if the name has none
+    const struct chain_params *chain; // nullptr if the name has none
     uint32_t first, last;             // the heights in the name, or 0
     struct buffer content;            // a zero byte follows it
 };

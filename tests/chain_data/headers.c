@@ -84,7 +84,7 @@ static void walk_init(struct walk *walk, const struct data_file *file, const str
     walk->pool.anchor_height = anchor->height;
     walk->pool.anchor_prev_time = anchor->prev_time;
     memcpy(walk->pool.anchor_header, anchor->bytes, HEADER_SIZE);
-    walk->headers = header_chain_new(file->env, &walk->pool, NULL);
+    walk->headers = header_chain_new(file->env, &walk->pool, nullptr);
 }
 
 static void walk_clear(struct walk *walk)
@@ -165,7 +165,7 @@ bool headers_check_run(const struct data_file *file)
     bool is_good = true;
     walk_init(&walk, file, &anchor);
     while (is_good && ++at <= file->last - file->first)
-        is_good = add_header(&walk, headers[at], NULL);
+        is_good = add_header(&walk, headers[at], nullptr);
     walk_clear(&walk);
     return is_good && data_file_pass(file, "%u headers are valid; retargets: %u",
                                      file->last - height, (file->last - height) / PERIOD);
@@ -196,7 +196,7 @@ bool headers_check_lines(const struct data_file *file)
     bool is_good = true;
     do {
         height++;
-        is_good = read_line(file, &words, height, header) && add_header(&walk, header, NULL);
+        is_good = read_line(file, &words, height, header) && add_header(&walk, header, nullptr);
         if (is_good && height == pool.anchor_height &&
             memcmp(header, pool.anchor_header, HEADER_SIZE) != 0)
             is_good = data_file_fail(file, "block %u is not the built-in anchor", height);
@@ -307,7 +307,7 @@ static const uint8_t *find_sample(const struct samples *samples, int64_t height)
         if (samples->heights[i] == height)
             return samples->headers[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool read_samples(const struct data_file *file, struct samples *samples)
@@ -357,9 +357,9 @@ static bool check_period(const struct data_file *file, const struct samples *sam
                                   find_sample(samples, height)};
     struct walk walk;
     walk_init(&walk, file, &anchor);
-    bool is_good = second == NULL || add_header(&walk, second, NULL);
+    bool is_good = second == nullptr || add_header(&walk, second, nullptr);
     walk_clear(&walk);
-    if (!is_good || last == NULL || next == NULL)
+    if (!is_good || last == nullptr || next == nullptr)
         return is_good;
     ++*retargets_count;
     return check_retarget(file, &anchor, fields_of(last).time, fields_of(next).bits);
@@ -374,7 +374,7 @@ static bool check_samples(const struct data_file *file, const struct samples *sa
         const uint8_t *parent = find_sample(samples, (int64_t)height - 1);
         if (!has_work(samples->chain, samples->headers[i]))
             return data_file_fail(file, "%s %u misses its target", name, height);
-        if (parent != NULL && !is_child(samples->headers[i], parent))
+        if (parent != nullptr && !is_child(samples->headers[i], parent))
             return data_file_fail(file, "%s %u has another parent", name, height);
         if (height % PERIOD == 0 && !check_period(file, samples, height, retargets_count))
             return false;
@@ -387,11 +387,11 @@ static bool check_anchor(const struct data_file *file, const struct samples *sam
 {
     const uint8_t *anchor = find_sample(samples, pool->anchor_height);
     const uint8_t *parent = find_sample(samples, (int64_t)pool->anchor_height - 1);
-    if (anchor == NULL || memcmp(anchor, pool->anchor_header, HEADER_SIZE) != 0)
+    if (anchor == nullptr || memcmp(anchor, pool->anchor_header, HEADER_SIZE) != 0)
         return data_file_fail(file, "the anchor header of the pool %s is not block %u of the file",
                               pool->name, pool->anchor_height);
     if (pool->chain->retarget_reaches_before &&
-        (parent == NULL || fields_of(parent).time != pool->anchor_prev_time))
+        (parent == nullptr || fields_of(parent).time != pool->anchor_prev_time))
         return data_file_fail(file, "anchor_prev_time of the pool %s is not the time of block %u",
                               pool->name, pool->anchor_height - 1);
     return true;
@@ -400,7 +400,7 @@ static bool check_anchor(const struct data_file *file, const struct samples *sam
 bool headers_check_anchors(const struct data_file *file)
 {
     size_t anchors_count = 0, retargets_count = 0;
-    for (size_t i = 0; pool_built_in_name(i) != NULL; i++) {
+    for (size_t i = 0; pool_built_in_name(i) != nullptr; i++) {
         struct pool pool;
         pool_built_in_find(pool_built_in_name(i), &pool);
         struct samples samples = {.chain = pool.chain};

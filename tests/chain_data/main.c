@@ -88,9 +88,9 @@ static const struct chain_params *chain_in(const char *name, regmatch_t group)
     char text[NAME_MAX + 1];
     snprintf(text, sizeof text, "%.*s", (int)(group.rm_eo - group.rm_so), name + group.rm_so);
     const struct aux_chain *aux = aux_chain_by_name(text);
-    const struct chain_params *chain = aux != NULL ? &aux->params : chain_params_by_name(text);
+    const struct chain_params *chain = aux != nullptr ? &aux->params : chain_params_by_name(text);
     char *hyphen = strchr(text, '-');
-    if (chain != NULL || hyphen == NULL)
+    if (chain != nullptr || hyphen == nullptr)
         return chain;
     memmove(hyphen, hyphen + 1, strlen(hyphen)); // "bitcoin-cash"
     return chain_params_by_name(text);
@@ -98,7 +98,7 @@ static const struct chain_params *chain_in(const char *name, regmatch_t group)
 
 static uint32_t height_in(const char *name, regmatch_t group)
 {
-    return group.rm_so < 0 ? 0 : (uint32_t)strtoul(name + group.rm_so, NULL, 10);
+    return group.rm_so < 0 ? 0 : (uint32_t)strtoul(name + group.rm_so, nullptr, 10);
 }
 
 // Sets the chain and the heights of the file. False if its name has another form or an unknown
@@ -116,7 +116,7 @@ static bool read_name(struct data_file *file, const struct form *form)
     file->chain = chain_in(file->name, groups[GROUP_CHAIN]);
     file->first = height_in(file->name, groups[GROUP_FIRST]);
     file->last = height_in(file->name, groups[GROUP_LAST]);
-    return file->chain != NULL;
+    return file->chain != nullptr;
 }
 
 static void check_file(struct data_file *file, const char *folder, struct totals *totals)

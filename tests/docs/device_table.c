@@ -16,7 +16,8 @@ static void print_kind(const struct miner_kind *kind)
 {
     uint32_t most = kind->message_max > 0 ? miner_kind_message_room(kind, 0)
                                           : miner_kind_coinbase_max(kind, kind->wants_early);
-    printf("%s%s |", kind->is_v2 ? "V2: " : "", kind->devices != NULL ? kind->devices : kind->name);
+    printf("%s%s |", kind->is_v2 ? "V2: " : "",
+           kind->devices != nullptr ? kind->devices : kind->name);
     if (most > 0) {
         print_need(most, kind->coinbase_basis);
         printf(" %u |", (most - COINBASE_FRAME_SIZE) / PAYOUT_SIZE);
@@ -38,7 +39,7 @@ static void print_kind(const struct miner_kind *kind)
 
 int main(void)
 {
-    for (size_t i = 0; miner_kind_at(i) != NULL; i++)
+    for (size_t i = 0; miner_kind_at(i) != nullptr; i++)
         print_kind(miner_kind_at(i));
     return 0;
 }

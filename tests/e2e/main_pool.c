@@ -101,7 +101,7 @@ static void grow_chain(struct main_pool *pool, int64_t end_s)
     while (standings_follow(pool->fixture.node.books.standings, false)) {
     }
     do
-        aux_book_follow(pool->fixture.node.books.aux_book, NULL);
+        aux_book_follow(pool->fixture.node.books.aux_book, nullptr);
     while (aux_book_has_more(pool->fixture.node.books.aux_book));
 }
 
@@ -146,7 +146,7 @@ static void simulate(struct main_pool *pool, struct json_writer *out, enum coin 
         memcpy(spec.prev.bytes, &blocks, sizeof(blocks));
         struct payout_plan *plan = payout_plan_new(&spec, weights, count);
         uint64_t value = coin == COIN_AUX ? mint->aux_work.value : mint->coinbase_value;
-        for (size_t i = payout_plan_outputs(plan, value, NULL, outputs); i-- > 0;) {
+        for (size_t i = payout_plan_outputs(plan, value, nullptr, outputs); i-- > 0;) {
             bool is_twin = outputs[i].script.size == weights[0].script.size;
             wins += is_twin;
             sats += is_twin ? (double)outputs[i].amount : 0;
@@ -155,7 +155,7 @@ static void simulate(struct main_pool *pool, struct json_writer *out, enum coin 
     }
     double block_s = work_of(coin == COIN_AUX ? DOGECOIN_BITS : mint->header_bits) /
                      (pool->sum + (double)joined * pool->rates[0]);
-    json_begin_object(out, NULL);
+    json_begin_object(out, nullptr);
     json_write_double(out, "wait", block_s * (double)(blocks * twins) / (double)wins);
     json_write_double(out, "size", sats / (double)wins);
     json_end_object(out);
@@ -167,7 +167,7 @@ static void write_draws(struct main_pool *pool, struct json_writer *out, const c
 {
     json_begin_array(out, name);
     simulate(pool, out, COIN_OWN, joined);
-    if (pool->fixture.pool.aux_chain != NULL)
+    if (pool->fixture.pool.aux_chain != nullptr)
         simulate(pool, out, COIN_AUX, joined);
     json_end_array(out);
 }
@@ -195,7 +195,7 @@ static void print_all(struct main_pool *pool)
     snprintf(request, sizeof(request), "{\"command\":\"address\",\"address\":\"%s\"}", address);
     struct buffer line = buffer_init(1 << 20);
     struct json_writer out = json_writer_init(&line);
-    json_begin_object(&out, NULL);
+    json_begin_object(&out, nullptr);
     print_document(pool, &out, "status", "{\"command\":\"status\"}");
     print_document(pool, &out, "address", request);
     json_write_double(&out, "notified", view_payment_interval(pool->fixture.node.view, &payout));
@@ -212,8 +212,8 @@ int main(int count, char **arguments)
     struct main_pool *pool = memory_new(1, sizeof(*pool));
     struct pool rules;
     assert_true(count == 4 && pool_built_in_find(arguments[1], &rules));
-    double rate = strtod(arguments[2], NULL);
-    pool->count = strtoul(arguments[3], NULL, 10);
+    double rate = strtod(arguments[2], nullptr);
+    pool->count = strtoul(arguments[3], nullptr, 10);
     assert_in_range(pool->count, 1, ADDRESSES_MAX);
     // The larger half follows Zipf's law, down to the size of the device.
     pool->twins = (pool->count + 1) / 2;

@@ -41,7 +41,7 @@ static struct store *open_with_retry(const struct test_folder *folder, unsigned 
     struct error error;
     const struct store_lmdb_options options = {.path = folder->path, .retry_ms = retry_ms};
     struct store *store = store_lmdb_open(&options, &error);
-    if (store == NULL)
+    if (store == nullptr)
         die("%s", error.text);
     return store;
 }
@@ -79,7 +79,7 @@ static bool count_entry(void *context, const void *, size_t, const void *, size_
 static uint32_t count_of(struct store *store)
 {
     uint32_t count = 0;
-    if (!raw_each(store, STORE_SHARES, NULL, 0, count_entry, &count))
+    if (!raw_each(store, STORE_SHARES, nullptr, 0, count_entry, &count))
         die("the store cannot be read");
     return count;
 }
@@ -111,7 +111,7 @@ static void check_full(struct store *store, const char *when)
     struct error text;
     store_health_text(store, &text);
     printf("  %s: %s\n", when, text.text);
-    if (strstr(text.text, "is full") == NULL || strstr(text.text, "free some space") == NULL)
+    if (strstr(text.text, "is full") == nullptr || strstr(text.text, "free some space") == nullptr)
         die("%s: the sentence says neither what is wrong nor what to do", when);
     if (store_pending_bytes(store) == 0)
         die("%s: nothing waits, yet the disk is full", when);
@@ -234,7 +234,7 @@ static void run_kill_on_full_disk(const struct test_folder *folder)
         die("the child never found the disk full");
     close(ends[0]);
     kill(child, SIGKILL);
-    waitpid(child, NULL, 0);
+    waitpid(child, nullptr, 0);
     store = open_in(folder);
     uint32_t found = count_of(store);
     check_numbers(store, found, "killed on a full disk");
@@ -260,9 +260,9 @@ static void check_refusal_on_full_disk(const struct test_folder *parent)
     fill_disk(ballast, 0);
     struct store *store =
         store_lmdb_open(&(struct store_lmdb_options){.path = folder.path}, &error);
-    if (store != NULL || strstr(error.text, "is full") == NULL)
+    if (store != nullptr || strstr(error.text, "is full") == nullptr)
         die("a store cannot be made on a full disk, but: %s",
-            store == NULL ? error.text : "it was");
+            store == nullptr ? error.text : "it was");
     unlink(ballast);
     store_close(open_in(&folder));
     test_folder_remove(&folder);
@@ -271,7 +271,7 @@ static void check_refusal_on_full_disk(const struct test_folder *parent)
 // Enters a mount namespace of its own: the small disk is unmounted when the process ends.
 static void enter_own_namespace(void)
 {
-    if (unshare(CLONE_NEWNS) == 0 && mount("none", "/", NULL, MS_REC | MS_PRIVATE, NULL) == 0)
+    if (unshare(CLONE_NEWNS) == 0 && mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0)
         return;
     fprintf(stderr, "skipped: no small disk can be mounted (%s); run as root for it\n",
             strerror(errno));

@@ -99,7 +99,7 @@ static struct store *open_in(const struct test_folder *folder)
     // A small map, so that kills also interrupt its growth.
     struct store *store = store_lmdb_open(
         &(struct store_lmdb_options){.path = folder->path, .map_size_first = 1 << 20}, &error);
-    if (store == NULL)
+    if (store == nullptr)
         die("%s", error.text);
     return store;
 }
@@ -148,7 +148,7 @@ static uint64_t kill_after_us(pid_t child, int pipe_fd, int64_t delay_us, uint64
         }
         struct timespec wait = {.tv_sec = left / 1000000, .tv_nsec = left % 1000000 * 1000};
         struct pollfd ready = {.fd = pipe_fd, .events = POLLIN};
-        if (is_alive && ppoll(&ready, 1, &wait, NULL) <= 0)
+        if (is_alive && ppoll(&ready, 1, &wait, nullptr) <= 0)
             continue;
         if (read(pipe_fd, &message, sizeof message) != (ssize_t)sizeof message)
             break; // the other end is closed
@@ -193,7 +193,7 @@ static bool count_entry(void *context, const void *, size_t, const void *, size_
 static uint64_t count_of(struct store *store, enum store_table table)
 {
     uint64_t count = 0;
-    if (!raw_each(store, table, NULL, 0, count_entry, &count))
+    if (!raw_each(store, table, nullptr, 0, count_entry, &count))
         die("table %d cannot be read", (int)table);
     return count;
 }
@@ -281,7 +281,7 @@ int main(int argc, char **argv)
 {
     uint64_t random;
     if (argc > 1)
-        random = strtoull(argv[1], NULL, 10);
+        random = strtoull(argv[1], nullptr, 10);
     else if (getrandom(&random, sizeof random, 0) != (ssize_t)sizeof random)
         die("no random number");
     printf("seed %" PRIu64 "\n", random);

@@ -18,12 +18,12 @@ static struct access_book *decode(const struct buffer *text)
 {
     struct error error = {};
     struct access_book *book = calloc(1, sizeof(*book));
-    require(book != NULL);
+    require(book != nullptr);
     if (access_book_decode("/a/file", text, book, &error))
         return book;
-    require(strstr(error.text, "/a/file") != NULL);
+    require(strstr(error.text, "/a/file") != nullptr);
     access_book_free(book);
-    return NULL;
+    return nullptr;
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -33,10 +33,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct buffer third = buffer_init(TEXT_MAX);
     write_bytes(&text, data, size);
     struct access_book *book = decode(&text);
-    if (book != NULL) {
+    if (book != nullptr) {
         access_book_encode(book, &again);
         struct access_book *same = decode(&again);
-        require(same != NULL);
+        require(same != nullptr);
         access_book_encode(same, &third);
         require(again.size == third.size && memcmp(again.data, third.data, third.size) == 0);
         access_book_free(same);

@@ -35,21 +35,21 @@ static void check_typed(const struct chain_params *params, const char *text, siz
 static bool is_read_whole(const char *text, size_t size)
 {
     struct address_typed typed;
-    address_typed_read(NULL, text, size, &typed);
+    address_typed_read(nullptr, text, size, &typed);
     return typed.size == size && memcmp(typed.text, text, size) == 0;
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     const struct chain_params *params;
-    for (size_t i = 0; (params = chain_params_row(i)) != NULL; i++) {
+    for (size_t i = 0; (params = chain_params_row(i)) != nullptr; i++) {
         struct script script;
         enum address_result result = address_decode(params, (const char *)data, size, &script);
-        if (address_result_text(result) == NULL || (result == ADDRESS_OK) != (script.size != 0))
+        if (address_result_text(result) == nullptr || (result == ADDRESS_OK) != (script.size != 0))
             abort();
         if (result == ADDRESS_OK)
             check_round_trip(params, &script);
-        if (result == ADDRESS_OK && address_find_coin((const char *)data, size) == NULL)
+        if (result == ADDRESS_OK && address_find_coin((const char *)data, size) == nullptr)
             abort();
         if (result == ADDRESS_OK && !is_read_whole((const char *)data, size))
             abort();

@@ -64,7 +64,7 @@ static void make_document(struct buffer *out)
         abort();
     *out = buffer_init(SIZE_MAX);
     struct json_writer writer = json_writer_init(out);
-    json_begin_object(&writer, NULL);
+    json_begin_object(&writer, nullptr);
     json_write_text(&writer, "document", "backup");
     json_write_u64(&writer, "schema", 1);
     json_write_hex(&writer, "pool_id", pool.id.bytes, sizeof pool.id.bytes);
@@ -80,12 +80,12 @@ static bool check(bool has_store)
     bool is_good = backup_document_read(scratch_folder(), &document, &error);
     for (size_t i = 0; is_good && i < document.files.count; i++) {
         const char *name = document.files.items[i].name;
-        assert(strchr(name, '/') == NULL || strcmp(name, BACKUP_STORE) == 0);
+        assert(strchr(name, '/') == nullptr || strcmp(name, BACKUP_STORE) == 0);
     }
     if (!has_store)
         document.store_bytes = 0;
     is_good = is_good && backup_check(scratch_folder(), &document, &error);
-    assert(is_good || strstr(error.text, scratch_folder()) != NULL);
+    assert(is_good || strstr(error.text, scratch_folder()) != nullptr);
     backup_files_clear(&document.files);
     return is_good;
 }
@@ -141,7 +141,7 @@ static void join(const uint8_t *data, size_t size)
                           &error))
         assert(store_lmdb_is_intact(joined));
     else
-        assert(strstr(error.text, name) != NULL);
+        assert(strstr(error.text, name) != nullptr);
     close(joined);
     backup_files_clear(&files);
 }

@@ -17,7 +17,7 @@ static void check_block(const struct block_template *made)
     size += made->txs_count + 1 < 0xfd ? 1 : 3;
     for (size_t i = 0; i < made->txs_count; i++)
         size += made->txs[i].size;
-    size += made->mweb != NULL ? 1 + made->mweb_size : 0;
+    size += made->mweb != nullptr ? 1 + made->mweb_size : 0;
 
     struct buffer out = buffer_init(LIMIT_RPC_REPLY_SIZE);
     if (!block_template_write_block(made, header, coinbase, sizeof coinbase, &out) ||
@@ -32,9 +32,9 @@ static void check_template(const struct chain_params *params, struct json_value 
     struct block_template *made;
     const char *field;
     enum template_result result = block_template_parse(params, source, needs, &made, &field);
-    if ((result == TEMPLATE_OK) != (made != NULL) || template_result_text(result) == NULL)
+    if ((result == TEMPLATE_OK) != (made != nullptr) || template_result_text(result) == nullptr)
         abort();
-    if (made == NULL)
+    if (made == nullptr)
         return;
     if ((params->fast_time == 0 &&
          made->coinbase_value < chain_subsidy(params, PACE_USUAL, made->height)) ||
@@ -62,11 +62,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     const struct chain_params *params = chain_params_row(read_u8(&reader) % 16);
     struct coinbase_needs needs = {.sigops = read_u8(&reader)};
     needs.weight = 64u * read_u16(&reader);
-    if (reader.failed || params == NULL)
+    if (reader.failed || params == nullptr)
         return 0;
     check_sieve((const char *)reader.at, reader.left, needs.sigops % (reader.left + 1));
     struct json *json = json_parse((const char *)reader.at, reader.left, LIMIT_RPC_TOKENS);
-    if (json == NULL)
+    if (json == nullptr)
         return 0;
     check_template(params, json_root(json), &needs);
     json_free(json);

@@ -8,7 +8,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct block_template *made = block_template_decode(data, size, &(struct hash256){{1}});
-    if (made == NULL)
+    if (made == nullptr)
         return 0;
     uint8_t bytes[TEMPLATE_ENCODED_SIZE_MAX];
     struct u256 target;

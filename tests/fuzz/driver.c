@@ -37,7 +37,7 @@ static void fail(const char *what)
 static void read_input(const char *path, struct input *input)
 {
     FILE *file = fopen(path, "rb");
-    if (file == NULL)
+    if (file == nullptr)
         fail(path);
     input->size = fread(input->bytes, 1, INPUT_MAX, file);
     fclose(file);
@@ -47,7 +47,7 @@ static void read_input(const char *path, struct input *input)
 static void run(const struct input *input)
 {
     uint8_t *copy = malloc(input->size);
-    if (copy == NULL)
+    if (copy == nullptr)
         fail("malloc");
     memcpy(copy, input->bytes, input->size);
     LLVMFuzzerTestOneInput(copy, input->size);
@@ -138,11 +138,11 @@ int main(int argc, char **argv)
         fprintf(stderr, "Usage: %s [--mutate RUNS SEED LAST] FILE...\n", argv[0]);
         return 2;
     }
-    if (LLVMFuzzerInitialize != NULL)
+    if (LLVMFuzzerInitialize != nullptr)
         LLVMFuzzerInitialize(&argc, &argv);
     struct corpus corpus = {.count = (size_t)(argc - first)};
     corpus.inputs = calloc(corpus.count, sizeof *corpus.inputs);
-    if (corpus.inputs == NULL)
+    if (corpus.inputs == nullptr)
         fail("calloc");
     for (size_t i = 0; i < corpus.count; i++) {
         const char *path = argv[(size_t)first + i];
@@ -150,9 +150,9 @@ int main(int argc, char **argv)
         read_input(path, &corpus.inputs[i]);
         run(&corpus.inputs[i]);
     }
-    uint64_t runs = is_mutating ? strtoull(argv[2], NULL, 10) : 0;
+    uint64_t runs = is_mutating ? strtoull(argv[2], nullptr, 10) : 0;
     if (is_mutating)
-        mutate(&corpus, runs, strtoull(argv[3], NULL, 10), argv[4]);
+        mutate(&corpus, runs, strtoull(argv[3], nullptr, 10), argv[4]);
     fprintf(stderr, "Done %llu runs\n", (unsigned long long)runs + corpus.count);
     free(corpus.inputs);
     return 0;

@@ -163,7 +163,7 @@ static void mine(struct trial *trial, uint8_t choice, uint8_t number)
     // It becomes valid once only, and what does while we are quiet is not known to gossip.
     if (toy_has_share(&trial->chain, &id) || (trial->is_quiet && choice % 3 != 0))
         return;
-    trial->chain.newest = toy_keep(&trial->chain, bytes, is_link ? block : NULL, 3);
+    trial->chain.newest = toy_keep(&trial->chain, bytes, is_link ? block : nullptr, 3);
     if (choice % 16 == 0) {
         const struct toy_share *share = trial->chain.newest;
         struct new_share told = {.id = share->id, .bytes = bytes, .size = TOY_SIZE, .is_own = true};
@@ -251,11 +251,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct trial trial = {.seeded = {1}, .ms = 1, .number_next = 1};
     trial.env = seeded_env(&trial.seeded);
     toy_chain_init(&trial.chain, &trial.env);
-    struct gossip_config config = {.chain = &trial.chain.table,
-                                   .events = {&trial, take, blame, note_delivery, note_block, NULL},
-                                   .seen_max = 1024};
+    struct gossip_config config = {
+        .chain = &trial.chain.table,
+        .events = {&trial, take, blame, note_delivery, note_block, nullptr},
+        .seen_max = 1024};
     trial.gossip = gossip_new(&trial.env, &config);
-    assert(trial.gossip != NULL);
+    assert(trial.gossip != nullptr);
     for (unsigned i = 0; i < PEERS / 2; i++)
         open_or_close(&trial, i);
     for (size_t i = 0; size > 0 && i < OPERATIONS_MAX; i++) {

@@ -20,7 +20,7 @@ static void check_guard(const char *host, const char *origin)
     for (size_t i = 0; i < HTTP_FIELDS_COUNT; i++)
         request.fields[i] = i == HTTP_HOST ? host : i == HTTP_ORIGIN ? origin : "";
     if (!http_guard_allows(&request, &options, &reason))
-        assert(reason.text[0] != '\0' && strpbrk(reason.text, "<>") == NULL);
+        assert(reason.text[0] != '\0' && strpbrk(reason.text, "<>") == nullptr);
 }
 
 static void check_parameters(const char *text, size_t size)

@@ -52,7 +52,7 @@ static void check_file(const uint8_t *data, size_t size)
     struct error wrong;
     struct buffer text = buffer_init(2 * size + 1);
     assert(text_file_decode(data, size, &text, &wrong) || wrong.code == ERROR_NOT_UTF8);
-    assert(text.size == 0 || memchr(text.data, '\0', text.size) == NULL);
+    assert(text.size == 0 || memchr(text.data, '\0', text.size) == nullptr);
     buffer_clear(&text);
 }
 

@@ -22,14 +22,14 @@ static void rewrite_children(struct json_value container, struct json_writer *wr
     size_t count = 0;
     for (struct json_value v = json_first(container); json_exists(v); v = json_next(v)) {
         struct text_span raw = json_name(v);
-        bool is_plain = raw.size < 64 && memchr(raw.at, '\\', raw.size) == NULL;
+        bool is_plain = raw.size < 64 && memchr(raw.at, '\\', raw.size) == nullptr;
         if (json_is_object(container) && is_plain) {
             char name[64];
             memcpy(name, raw.at, raw.size);
             name[raw.size] = '\0';
             require(json_exists(json_get(container, name)));
         }
-        rewrite(v, json_is_object(container) ? "n" : NULL, writer);
+        rewrite(v, json_is_object(container) ? "n" : nullptr, writer);
         count++;
     }
     require(count == json_size(container));
@@ -96,14 +96,14 @@ static bool is_same_shape(struct json_value a, struct json_value b)
 static void fuzz_document(const char *text, size_t size)
 {
     struct json *json = json_parse(text, size, TOKENS_MAX);
-    if (json == NULL)
+    if (json == nullptr)
         return;
     struct buffer buffer = buffer_init(16 << 20);
     struct json_writer writer = json_writer_init(&buffer);
-    rewrite(json_root(json), NULL, &writer);
+    rewrite(json_root(json), nullptr, &writer);
     require(!buffer.failed);
     struct json *again = json_parse((const char *)buffer.data, buffer.size, TOKENS_MAX);
-    require(again != NULL && is_same_shape(json_root(json), json_root(again)));
+    require(again != nullptr && is_same_shape(json_root(json), json_root(again)));
     json_free(again);
     buffer_clear(&buffer);
     json_free(json);
@@ -113,7 +113,7 @@ static void fuzz_string(const char *bytes, size_t size)
 {
     struct buffer buffer = buffer_init(16 << 20);
     struct json_writer writer = json_writer_init(&buffer);
-    json_write_text_sized(&writer, NULL, bytes, size);
+    json_write_text_sized(&writer, nullptr, bytes, size);
     struct json *json = json_parse((const char *)buffer.data, buffer.size, 1);
     require(json_is_text(json_root(json)));
     json_free(json);

@@ -62,7 +62,7 @@ static struct store *open_store(void)
     struct error error = {};
     const struct store_lmdb_options options = {.path = scratch_folder(), .map_size_first = 1 << 20};
     struct store *store = store_lmdb_open(&options, &error);
-    assert(store != NULL || strstr(error.text, FILE_NAME) != NULL);
+    assert(store != nullptr || strstr(error.text, FILE_NAME) != nullptr);
     return store;
 }
 
@@ -173,7 +173,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     scratch_write(FILE_NAME, file.data, file.size);
     buffer_clear(&file);
     struct store *store = open_store();
-    if (store == NULL) {
+    if (store == nullptr) {
         assert(!is_intact());
         return 0;
     }

@@ -88,7 +88,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     const struct mainline_config config = {
         &membership, MAINLINE_PUBLIC, {&sent, on_send, on_knock, on_bootstrap_wanted}};
     struct mainline *mainline = mainline_new(&env, &config);
-    mainline_set_block(mainline, &(struct hash256){{1}}, NULL, start);
+    mainline_set_block(mainline, &(struct hash256){{1}}, nullptr, start);
     mainline_set_standing(mainline, &standing, start);
     mainline_add_bootstrap(mainline, &bootstrap, start);
     run_round(mainline, &sent, reader_init(data, size));

@@ -20,13 +20,13 @@ static struct outbox_answer read_http(enum receiver_kind kind, struct reader *in
     struct http_answer http = {.result = HTTP_OK, .status = read_u16(input) % 1000, .body = &body};
     http.retry_after_s = (int32_t)read_u32(input); // a date in the past gives a negative one
     body.size = input->failed ? 0 : input->left;
-    body.data = body.size == 0 ? NULL : memory_copy(read_view(input, body.size), body.size);
+    body.data = body.size == 0 ? nullptr : memory_copy(read_view(input, body.size), body.size);
     struct outbox_answer answer = answer_of_http(kind, &http);
     free(body.data);
     assert(answer.result != OUTBOX_DELIVERED || http.status / 100 == 2);
     assert(answer.moved_to == 0 || kind == RECEIVER_TELEGRAM);
     url_hide_in(answer.text, "https://hook.example/" SECRET "?a=1");
-    assert(strstr(answer.text, SECRET) == NULL);
+    assert(strstr(answer.text, SECRET) == nullptr);
     return answer;
 }
 
@@ -66,7 +66,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                                       ? read_mail((const char *)data + 1, size - 1)
                                   : kind == RECEIVER_PROGRAM ? read_program(data + 1, size - 1)
                                                              : read_http(kind, &input);
-    assert(answer.wait_ms <= WAIT_MS_MAX && memchr(answer.text, 0, sizeof answer.text) != NULL);
+    assert(answer.wait_ms <= WAIT_MS_MAX && memchr(answer.text, 0, sizeof answer.text) != nullptr);
     for (const char *at = answer.text; *at != '\0';) {
         uint32_t code = 0;
         size_t step = utf8_read(at, strlen(at), &code);

@@ -14,7 +14,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (size < 2)
         return 0;
     struct buffer body = {.size = size - 2};
-    body.data = body.size == 0 ? NULL : memory_copy(data + 2, body.size);
+    body.data = body.size == 0 ? nullptr : memory_copy(data + 2, body.size);
     const struct http_answer answer = {.status = (data[0] << 8 | data[1]) % 1000, .body = &body};
     struct error quoting = {}, plain = {};
     enum otlp_result result = otlp_read_answer(&answer, true, &quoting);
@@ -22,7 +22,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     free(body.data);
     assert(again == result && error_is_set(&plain) == (result != OTLP_TAKEN));
     assert(answer.status / 100 == 2 ? result != OTLP_LATER : result != OTLP_TAKEN);
-    assert(strchr(plain.text, ':') == NULL);
+    assert(strchr(plain.text, ':') == nullptr);
     assert(strncmp(quoting.text, plain.text, strlen(plain.text)) == 0);
     return 0;
 }

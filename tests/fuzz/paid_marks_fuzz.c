@@ -21,10 +21,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     assert(is_loaded && marks->count <= PAID_MARKS_MAX);
     for (size_t i = 0; i < marks->count; i++) {
         memcpy(id.bytes, marks->items[i].id, sizeof(marks->items[i].id));
-        assert(paid_marks_find(marks, marks->items[i].height, &id) != NULL);
+        assert(paid_marks_find(marks, marks->items[i].height, &id) != nullptr);
     }
     paid_marks_add(marks, 100, &id, (struct wall_time){});
-    assert(paid_marks_find(marks, 100, &id) != NULL || marks->history_height >= 100);
+    assert(paid_marks_find(marks, 100, &id) != nullptr || marks->history_height >= 100);
     free(marks);
     store_close(store);
     return 0;

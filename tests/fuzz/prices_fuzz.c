@@ -17,7 +17,8 @@ static void check_prices(const struct prices *prices)
         char *end;
         assert(strtod(price->text, &end) >= 0 && end != price->text && *end == '\0');
         assert(strspn(price->text, "0123456789.") == strlen(price->text));
-        assert(prices_at(prices, NULL, price->since_s, &age_days) == price->text && age_days == 0);
+        assert(prices_at(prices, nullptr, price->since_s, &age_days) == price->text &&
+               age_days == 0);
     }
 }
 

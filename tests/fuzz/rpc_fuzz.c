@@ -10,7 +10,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static void check_message(const char *message)
 {
-    if (memchr(message, '\0', RPC_MESSAGE_SIZE) == NULL)
+    if (memchr(message, '\0', RPC_MESSAGE_SIZE) == nullptr)
         abort();
     for (; *message != '\0'; message++) {
         if ((unsigned char)*message < 0x20 || *message == 0x7f)
@@ -36,7 +36,7 @@ static void check_reply(struct json_value value)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct json *json = json_parse((const char *)data, size, TOKENS_MAX);
-    if (json == NULL)
+    if (json == nullptr)
         return 0;
     struct json_value root = json_root(json);
     check_reply(root);

@@ -85,7 +85,7 @@ static void make_material(struct material *material)
     size_t heard[2] = {};
     int64_t clock_s = material->pool.genesis_time + 100;
     for (size_t i = 0; i < 2; i++)
-        chains[i] = sharechain_new(&material->env, &material->pool, NULL, NULL);
+        chains[i] = sharechain_new(&material->env, &material->pool, nullptr, nullptr);
     for (size_t step = 0; step < STEPS; step++) {
         struct sharechain *chain = chains[env_random_below(&material->env, 2)];
         clock_s += (int64_t)env_random_below(&material->env, 4);
@@ -118,8 +118,8 @@ static void add_object(struct sharechain *chain, const struct object *object, ui
 
 static struct sharechain *chain_new(const struct material *material, struct store *store)
 {
-    struct sharechain *chain = sharechain_new(&material->env, &material->pool, store, NULL);
-    assert(chain != NULL);
+    struct sharechain *chain = sharechain_new(&material->env, &material->pool, store, nullptr);
+    assert(chain != nullptr);
     return chain;
 }
 
@@ -132,7 +132,7 @@ static void material_init(struct material *material, uint8_t version)
     bool is_good = pool_finish(&material->pool, &error);
     assert(is_good);
     make_material(material);
-    struct sharechain *chain = chain_new(material, NULL);
+    struct sharechain *chain = chain_new(material, nullptr);
     for (size_t i = 0; i < material->count; i++)
         add_object(chain, &material->objects[i], SHARECHAIN_OWN);
     struct link_view tip = sharechain_tip(chain);
@@ -192,7 +192,7 @@ static void add_altered_body(struct trial *trial, const struct step *step)
     if (step->object->is_header)
         return;
     uint8_t *bytes = malloc(share->body_size);
-    assert(bytes != NULL);
+    assert(bytes != nullptr);
     memcpy(bytes, share->body, share->body_size);
     bytes[step->position % share->body_size] ^= step->bits;
     sharechain_add_body(trial->chain, bytes, share->body_size, step->source);
@@ -209,7 +209,7 @@ static void add_mixed(struct trial *trial, const struct step *step, bool has_bod
         .bytes = share->bytes,
         .size = share->size,
         .pow = &share->pow,
-        .body = has_body ? step->other->share.body : NULL,
+        .body = has_body ? step->other->share.body : nullptr,
         .body_size = has_body ? step->other->share.body_size : 0,
         .source = step->source,
     };

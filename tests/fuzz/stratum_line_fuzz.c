@@ -72,7 +72,7 @@ static size_t on_send(void *, uint64_t, const void *bytes, size_t size)
         const char *end = memchr(at, '\n', (size_t)(text + size - at));
         if (memcmp(at, "{\"id\":null", 10) == 0) {
             struct json *json = json_parse(at, (size_t)(end - at), 200);
-            assert(json != NULL);
+            assert(json != nullptr);
             json_free(json);
         }
         at = end + 1;

@@ -274,7 +274,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         .events = {
             .context = &trial, .send = on_send, .fault = on_fault, .phase_changed = on_phase}};
     trial.sync = sync_new(&config);
-    assert(trial.sync != NULL);
+    assert(trial.sync != nullptr);
     for (size_t i = 0; i < EVENTS_MAX && size >= 2; i++, data += 2, size -= 2) {
         size_t place = data[1] % PEERS;
         if (data[0] == 0xff && trial.peers[place] != 0) {

@@ -102,14 +102,14 @@ static void open_pair(struct two_nodes *pair)
             .env = &pair->envs[i],
             .membership = &pair->membership,
             .identity = &pair->identities[i],
-            .peer = i == 0 ? &pair->identities[1].transport_key : NULL,
+            .peer = i == 0 ? &pair->identities[1].transport_key : nullptr,
             .record = bytes,
             .record_size = out.size,
             .events = &events,
             .context = &pair->owners[i],
         };
         pair->owners[i].link = transport_new(&config, pair->now);
-        assert(pair->owners[i].link != NULL);
+        assert(pair->owners[i].link != nullptr);
     }
 }
 
@@ -196,7 +196,7 @@ static void feed_frames(struct two_nodes *pair, const uint8_t *data, size_t size
     struct owner *owner = &pair->owners[1];
     struct reader reader = reader_init(data, size);
     uint8_t *payload = malloc(FRAME_PAYLOAD_MAX);
-    assert(payload != NULL);
+    assert(payload != nullptr);
     derive_sender(pair, &sender);
     struct buffer out = buffer_init(FRAME_SIZE_MAX);
     for (unsigned i = 0; i < 600 && reader.left > 0; i++) {

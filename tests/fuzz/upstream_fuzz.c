@@ -21,7 +21,7 @@ static void on_send(void *context, const void *bytes, size_t size)
     for (const char *at = text; at < text + size;) {
         const char *end = memchr(at, '\n', (size_t)(text + size - at));
         struct json *json = json_parse(at, (size_t)(end - at), 4096);
-        assert(json != NULL);
+        assert(json != nullptr);
         json_free(json);
         at = end + 1;
     }
@@ -52,7 +52,7 @@ static void on_answered(void *context, const struct upstream_answer *answer)
 {
     struct pool *pool = context;
     assert(!pool->has_ended);
-    check_text(answer->rejection != NULL ? answer->rejection : "");
+    check_text(answer->rejection != nullptr ? answer->rejection : "");
     pool->answers++;
 }
 
@@ -95,7 +95,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct now now = {{1000}, {1700000000000}};
     size_t submitted = 0;
     struct upstream *upstream = upstream_new(&events, &options, now);
-    if (upstream == NULL || size == 0) {
+    if (upstream == nullptr || size == 0) {
         upstream_free(upstream);
         return 0;
     }

@@ -24,7 +24,7 @@ static struct v2_client_channel *find(struct v2_client *client, uint32_t id)
         if (client->channels[i].id == id)
             return &client->channels[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 void v2_client_forget(struct v2_client *client, uint32_t id, bool is_late)
@@ -48,7 +48,7 @@ static void learn_channel(struct v2_client *client, const struct v2_message *mes
             client->channels[i] = client->channels[--client->channels_count];
     }
     assert(client->channels_count < V2_CLIENT_CHANNELS_MAX);
-    assert(find(client, success->channel_id) == NULL);
+    assert(find(client, success->channel_id) == nullptr);
     assert(success->group_channel_id != success->channel_id);
     assert(is_standard ? success->extranonce_size == 0 : success->extranonce_size >= 2);
     assert(success->extranonce_prefix.size > 0);
@@ -87,7 +87,7 @@ static bool apply(struct v2_client_channel *channel, const struct v2_message *me
 static void receive(struct v2_client *client, const struct v2_message *message)
 {
     bool is_known = false;
-    struct v2_client_channel *channel = NULL;
+    struct v2_client_channel *channel = nullptr;
     switch ((int)message->type) {
     case V2_OPEN_STANDARD_CHANNEL_SUCCESS:
     case V2_OPEN_EXTENDED_CHANNEL_SUCCESS:
@@ -101,18 +101,18 @@ static void receive(struct v2_client *client, const struct v2_message *message)
         assert(is_known);
         break;
     case V2_SET_TARGET:
-        assert(find(client, message->set_target.channel_id) != NULL);
+        assert(find(client, message->set_target.channel_id) != nullptr);
         break;
     case V2_SUBMIT_SUCCESS:
         channel = find(client, message->submit_success.channel_id);
-        assert(channel != NULL);
+        assert(channel != nullptr);
         channel->answered += message->submit_success.new_submits_accepted_count;
         assert(channel->answered <= channel->shares);
         assert(channel->last_answered <= message->submit_success.last_sequence_number);
         channel->last_answered = message->submit_success.last_sequence_number;
         break;
     case V2_CLOSE_CHANNEL:
-        assert(find(client, message->channel_reason.channel_id) != NULL);
+        assert(find(client, message->channel_reason.channel_id) != nullptr);
         v2_client_forget(client, message->channel_reason.channel_id, false);
         break;
     case V2_SETUP_CONNECTION_SUCCESS:

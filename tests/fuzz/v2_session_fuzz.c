@@ -65,14 +65,14 @@ static struct v2_client *find_client(struct fuzzed_server *fuzzed, uint64_t sess
         if (fuzzed->clients[i].session == session)
             return &fuzzed->clients[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 static size_t on_send(void *context, uint64_t session, const void *bytes, size_t size)
 {
     struct fuzzed_server *fuzzed = context;
     struct v2_client *client = find_client(fuzzed, session);
-    assert(client != NULL && size > 0 && !fuzzed->is_handing_over);
+    assert(client != nullptr && size > 0 && !fuzzed->is_handing_over);
     v2_client_receive(client, bytes, size);
     return fuzzed->queued;
 }
@@ -80,7 +80,7 @@ static size_t on_send(void *context, uint64_t session, const void *bytes, size_t
 static void on_close(void *context, uint64_t session, enum stratum_close)
 {
     struct v2_client *client = find_client(context, session);
-    if (client != NULL) // it can have disconnected inside the event before
+    if (client != nullptr) // it can have disconnected inside the event before
         v2_client_close(client);
 }
 
@@ -127,7 +127,7 @@ static void on_reading_paused(void *context, uint64_t session, bool is_paused)
 {
     struct fuzzed_server *fuzzed = context;
     const struct v2_client *client = find_client(fuzzed, session);
-    if (client == NULL)
+    if (client == nullptr)
         return;
     bool *known = &fuzzed->is_paused[client - fuzzed->clients];
     assert(*known != is_paused);
@@ -290,7 +290,7 @@ static void *restore_owner(void *context, struct codec *)
 
 static bool is_passed_on(void *context, uint64_t session)
 {
-    return find_client(context, session) != NULL;
+    return find_client(context, session) != nullptr;
 }
 
 // Finishes what the node awaits before a live upgrade, and ends what it cannot hand over.
@@ -481,7 +481,7 @@ static void count_session(void *context, const struct stratum_session_line *sess
 {
     size_t *counts = context;
     counts[0]++;
-    counts[1] += session->payee != NULL ? 1 : 0;
+    counts[1] += session->payee != nullptr ? 1 : 0;
 }
 
 static void check_counters(const struct fuzzed_server *fuzzed)
@@ -567,7 +567,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     fuzzed.own_head[SCRIPT_SIG] = OWN_HEAD - SCRIPT_SIG - 1;
     fuzzed.options = read_u8(&fuzzed.input);
     fuzzed.stratum = make_engine(&fuzzed);
-    assert(fuzzed.stratum != NULL);
+    assert(fuzzed.stratum != nullptr);
     if (size % 2 == 0)
         stratum_record(fuzzed.stratum, "192.0.2.1", fuzzed.now);
     set_work(&fuzzed);

@@ -25,9 +25,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     static const uint8_t log_key[8] = {64};
     const struct script payout = {.size = 1, .bytes = "a"};
     const struct bytes_view value = {data, size};
-    const struct env env = {fill, NULL, NULL};
+    const struct env env = {fill, nullptr, nullptr};
     struct store *store = store_memory_new();
-    const struct miner_book_options options = {&env, store, NULL, 1, 4, 4, true};
+    const struct miner_book_options options = {&env, store, nullptr, 1, 4, 4, true};
     const struct stratum_session_view session = {
         .channel = {1}, .worker = "b", .kind = "", .team = "", .payout = &payout};
     struct now now = {.wall = {INT64_C(256000) * WORK_DAY_S}};
@@ -46,7 +46,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         miner_book_tick(book, now);
     }
     miner_book_each_stretch(book, &payout, &(struct miner_span){MINER_WEEK, now, "b"},
-                            check_stretch, NULL);
+                            check_stretch, nullptr);
     miner_book_free(book, now);
     store_close(store);
     return 0;

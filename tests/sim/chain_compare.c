@@ -10,7 +10,7 @@ size_t chain_count_agreeing(const struct full_net *net, const struct full_node *
     size_t count = 0;
     struct link_view tip = sharechain_tip(with->chain);
     for (size_t i = 0; i < net->count; i++) {
-        if (net->nodes[i]->chain == NULL || net->nodes[i]->twist != NULL)
+        if (net->nodes[i]->chain == nullptr || net->nodes[i]->twist != nullptr)
             continue;
         struct link_view other = sharechain_tip(net->nodes[i]->chain);
         count += hash_equal(&other.id, &tip.id);
@@ -26,7 +26,7 @@ struct sum {
 static void sum_add(struct sum *sum, const void *part, size_t size)
 {
     uint8_t hash[32];
-    crypto_generichash(hash, sizeof hash, part, size, NULL, 0);
+    crypto_generichash(hash, sizeof hash, part, size, nullptr, 0);
     for (unsigned i = 0; i < 32; i++)
         sum->hash.bytes[i] ^= hash[i];
 }
@@ -120,7 +120,7 @@ size_t chain_count_states(const struct full_net *net, const struct full_node *wi
     struct hash256 state = chain_state(with->chain);
     size_t count = 0;
     for (size_t i = 0; i < net->count; i++) {
-        if (net->nodes[i]->chain == NULL || net->nodes[i]->twist != NULL)
+        if (net->nodes[i]->chain == nullptr || net->nodes[i]->twist != nullptr)
             continue;
         struct hash256 other = chain_state(net->nodes[i]->chain);
         count += hash_equal(&state, &other);

@@ -95,13 +95,13 @@ static void add_header(struct coin_model *coin, uint32_t time)
     if (coin->count == coin->capacity) {
         coin->capacity = coin->capacity == 0 ? 1024 : 2 * coin->capacity;
         coin->headers = realloc(coin->headers, coin->capacity * HEADER_SIZE);
-        if (coin->headers == NULL)
+        if (coin->headers == nullptr)
             abort();
     }
     struct u256 target;
     struct header header = next_header(coin, time, &target);
     header_encode(&header, coin->headers[coin->count]);
-    work_model_solve(coin->headers[coin->count], &target, NULL);
+    work_model_solve(coin->headers[coin->count], &target, nullptr);
     if (++coin->count % COIN_PERIOD == 0)
         coin->period_time = header.time;
     coin->pace =

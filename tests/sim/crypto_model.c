@@ -100,7 +100,7 @@ int __wrap_crypto_sign_detached(uint8_t *signature, length *signature_size, cons
     if (!*is_model())
         return __real_crypto_sign_detached(signature, signature_size, message, size, secret);
     make_signature(secret + 32, message, (size_t)size, signature);
-    if (signature_size != NULL)
+    if (signature_size != nullptr)
         *signature_size = 64;
     return 0;
 }
@@ -136,7 +136,7 @@ static void seal(uint64_t hash, uint8_t *out, length *out_size, const uint8_t *d
     if (size > 0)
         memmove(out, data, size);
     make_tag(hash, out, size, out + size);
-    if (out_size != NULL)
+    if (out_size != nullptr)
         *out_size = size + TAG_SIZE;
 }
 
@@ -150,7 +150,7 @@ static int unseal(uint64_t hash, uint8_t *out, length *out_size, const uint8_t *
         return -1;
     if (size > TAG_SIZE)
         memmove(out, data, size - TAG_SIZE);
-    if (out_size != NULL)
+    if (out_size != nullptr)
         *out_size = size - TAG_SIZE;
     return 0;
 }

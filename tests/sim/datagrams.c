@@ -43,9 +43,9 @@ static struct nat_entry *entry_of(const struct host *host, const struct endpoint
 
 static struct nat_entry *claim_entry(struct host *host, const struct endpoint *peer)
 {
-    if (host->nat_entries == NULL)
+    if (host->nat_entries == nullptr)
         host->nat_entries = calloc(NAT_ENTRIES, sizeof host->nat_entries[0]);
-    if (host->nat_entries == NULL)
+    if (host->nat_entries == nullptr)
         abort();
     struct nat_entry *entry = entry_of(host, peer);
     if (!endpoint_equal(&entry->to, peer))
@@ -68,7 +68,7 @@ static bool lets_in(const struct host *host, const struct endpoint *from, uint16
     int64_t oldest_us = host->sim->now_us - NAT_LIFETIME_US;
     if (host_admits(host, port))
         return true;
-    if (host->nat_entries == NULL)
+    if (host->nat_entries == nullptr)
         return false;
     if (host->nat == NAT_FULL_CONE)
         return port == host->endpoint.port && host->nat_sent_us >= oldest_us;
@@ -107,7 +107,7 @@ void host_send(struct host *host, const struct endpoint *to, const uint8_t *data
         sim->dropped_queue++;
         return;
     }
-    if (target == NULL || random_chance(&sim->random, sim->options.loss_permille)) {
+    if (target == nullptr || random_chance(&sim->random, sim->options.loss_permille)) {
         sim->dropped_loss++;
         return;
     }
@@ -117,7 +117,7 @@ void host_send(struct host *host, const struct endpoint *to, const uint8_t *data
         if (random_chance(&sim->random, sim->options.reorder_permille))
             at_us += (int64_t)random_below(&sim->random, REORDER_US);
         struct packet *packet = malloc(sizeof *packet + size);
-        if (packet == NULL)
+        if (packet == nullptr)
             abort();
         packet->from = from;
         packet->from_host = host->index;
@@ -134,7 +134,7 @@ void datagram_arrives(struct sim *sim, const struct event *event)
     struct packet *packet = event->what;
     struct host *host = sim->hosts[event->host];
     bool is_cut = sim->hosts[packet->from_host]->partition != host->partition;
-    if (host->is_up && !is_cut && host->engine->datagram != NULL) {
+    if (host->is_up && !is_cut && host->engine->datagram != nullptr) {
         sim_trace(sim, event, packet->data, packet->size);
         host->bytes_received += packet->size + HEADERS_SIZE;
         if (host->habit == HABIT_NEXT_PORT)

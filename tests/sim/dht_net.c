@@ -11,7 +11,7 @@
 
 static void *or_abort(void *memory)
 {
-    if (memory == NULL)
+    if (memory == nullptr)
         abort();
     return memory;
 }
@@ -155,12 +155,12 @@ void dht_node_start(struct dht_node *node, const struct buffer *saved)
     node->dht = or_abort(dht_new(&node->host->env, &config, now));
     if (node->host->nat == NAT_NONE)
         dht_set_endpoint(node->dht, &node->host->endpoint, now);
-    for (size_t i = 0; saved == NULL && i < DHT_NET_SEEDS && i < net->count; i++) {
+    for (size_t i = 0; saved == nullptr && i < DHT_NET_SEEDS && i < net->count; i++) {
         const struct dht_node *seed = net->nodes[i];
-        if (seed != node && (seed->dht != NULL || seed->is_liar))
+        if (seed != node && (seed->dht != nullptr || seed->is_liar))
             dht_add_seed(node->dht, &seed->host->endpoint, &seed->identity.dht_key);
     }
-    if (saved != NULL && !dht_load(node->dht, saved->data, saved->size))
+    if (saved != nullptr && !dht_load(node->dht, saved->data, saved->size))
         abort();
     dht_start(node->dht, now);
     node->started_us = net->sim->now_us;
@@ -172,7 +172,7 @@ void dht_node_stop(struct dht_node *node)
 {
     host_stop(node->host, HOST_VANISHES);
     dht_free(node->dht);
-    node->dht = NULL;
+    node->dht = nullptr;
     node->net->joined -= node->joined_us >= 0;
     node->joined_us = -1;
 }
@@ -189,7 +189,7 @@ void dht_node_lie(struct dht_node *node)
     }
     net->joined -= node->joined_us >= 0;
     dht_free(node->dht);
-    node->dht = NULL;
+    node->dht = nullptr;
 }
 
 static bool is_filling(void *context)
@@ -207,7 +207,7 @@ void dht_net_fill(struct dht_net *net, size_t count, unsigned per_second)
         struct dht_node *node = dht_net_add(net, &options);
         bool is_liar = node->host->index >= DHT_NET_SEEDS &&
                        random_chance(&net->sim->random, net->liars_permille);
-        dht_node_start(node, NULL);
+        dht_node_start(node, nullptr);
         if (is_liar)
             dht_node_lie(node);
         at_us += 1000000 / per_second;
@@ -232,19 +232,19 @@ struct dht_node *dht_net_pick(struct dht_net *net)
 {
     for (;;) {
         struct dht_node *node = net->nodes[random_below(&net->sim->random, net->count)];
-        if (node->dht != NULL)
+        if (node->dht != nullptr)
             return node;
     }
 }
 
 const struct dht_node *dht_net_nearest(const struct dht_net *net, const struct hash256 *key)
 {
-    const struct dht_node *nearest = NULL;
+    const struct dht_node *nearest = nullptr;
     uint64_t least = UINT64_MAX;
     for (size_t i = 0; i < net->count; i++) {
         const struct dht_node *node = net->nodes[i];
         uint64_t distance = id_distance(id_start_of(&node->identity.id.hash), id_start_of(key));
-        if (node->dht == NULL || distance >= least)
+        if (node->dht == nullptr || distance >= least)
             continue;
         least = distance;
         nearest = node;
@@ -264,7 +264,7 @@ void dht_node_fullness(const struct dht_node *node, struct dht_fullness *fullnes
     for (size_t i = 0; i < node->net->count; i++) {
         const struct dht_node *other = node->net->nodes[i];
         uint64_t distance = own ^ id_start_of(&other->identity.id.hash).value;
-        if (other != node && other->dht != NULL && distance != 0)
+        if (other != node && other->dht != nullptr && distance != 0)
             there[__builtin_clzll(distance)]++;
     }
     *fullness = (struct dht_fullness){};

@@ -32,7 +32,7 @@ struct dht_node {
     struct dht_net *net;
     struct host *host;
     struct identity identity;
-    struct dht *dht; // NULL: down, or malicious
+    struct dht *dht; // nullptr: down, or malicious
     bool is_liar;
     bool is_asked; // included in the measurements of a scenario
     int64_t started_us;

@@ -12,7 +12,7 @@ static void reserve(struct event_list *list)
         return;
     list->capacity = list->capacity == 0 ? 8 : 2 * list->capacity;
     list->events = realloc(list->events, list->capacity * sizeof list->events[0]);
-    if (list->events == NULL)
+    if (list->events == nullptr)
         abort();
 }
 
@@ -126,7 +126,7 @@ void events_push(struct events *events, struct event event)
 const struct event *events_first(struct events *events)
 {
     advance(events);
-    return events->present.count == 0 ? NULL : &events->present.events[0];
+    return events->present.count == 0 ? nullptr : &events->present.events[0];
 }
 
 struct event events_pop(struct events *events)

@@ -50,7 +50,7 @@ struct events {
 
 // Numbers the event. Aborts if out of memory.
 void events_push(struct events *events, struct event event);
-// The next event, or NULL. Valid until the next call.
+// The next event, or nullptr. Valid until the next call.
 const struct event *events_first(struct events *events);
 // Removes and returns the next event; there must be one.
 struct event events_pop(struct events *events);

@@ -20,7 +20,7 @@
 
 static void *or_abort(void *memory)
 {
-    if (memory == NULL)
+    if (memory == nullptr)
         abort();
     return memory;
 }
@@ -37,7 +37,7 @@ struct script full_net_script(const struct full_net *net, uint32_t i)
 static void follow_topic(struct full_node *node)
 {
     struct hash256 blocks[2];
-    if (node->net->swarm.bootstrap == NULL || node->swarm_node->network == NULL)
+    if (node->net->swarm.bootstrap == nullptr || node->swarm_node->network == nullptr)
         return;
     chain_port_topic_blocks(node->port, blocks);
     if (hash_equal(&blocks[0], &node->topic_block))
@@ -49,20 +49,20 @@ static void follow_topic(struct full_node *node)
 // While time is skipped, a node with a stalled daemon gets headers as if from the pool's peers.
 static bool gets_headers(const struct full_node *node)
 {
-    return node->stalled == NULL || (node->net->is_skipping && !node->is_alone_in_skip &&
-                                     node->swarm_node->host->partition == 0);
+    return node->stalled == nullptr || (node->net->is_skipping && !node->is_alone_in_skip &&
+                                        node->swarm_node->host->partition == 0);
 }
 
 void full_node_follow_daemon(void *context)
 {
     struct full_node *node = context;
     const struct coin_model *coin = &node->net->coin;
-    if (node->chain == NULL || node->lacks_daemon)
+    if (node->chain == nullptr || node->lacks_daemon)
         return;
     while (gets_headers(node) && node->headers_count < coin->count)
         sharechain_add_header(node->chain, coin->headers[node->headers_count++]);
     struct hash256 id = header_id(coin_model_header(coin, coin->count));
-    if (node->stalled != NULL)
+    if (node->stalled != nullptr)
         id = node_daemon_tip(node);
     chain_port_set_daemon_tip(node->port, &id);
     follow_topic(node);
@@ -121,7 +121,7 @@ static void make_pool(struct pool *pool, struct coin_model *coin,
                       const struct full_options *options)
 {
     struct pool_error error;
-    if (options->built_in == NULL)
+    if (options->built_in == nullptr)
         fill_new_pool(pool, coin, options);
     else if (!pool_built_in_find(options->built_in, pool))
         abort();
@@ -140,9 +140,9 @@ struct full_net *full_net_new(const struct scenario_run *run, const struct full_
     struct full_net *net = or_abort(calloc(1, sizeof *net));
     struct sim *sim = scenario_sim(run);
     sim->count_proofs = work_model_checked;
-    struct full_options set = options == NULL ? (struct full_options){} : *options;
+    struct full_options set = options == nullptr ? (struct full_options){} : *options;
     const struct chain_params *chain =
-        chain_params_by_name(set.built_in == NULL ? "bitcoin" : set.built_in);
+        chain_params_by_name(set.built_in == nullptr ? "bitcoin" : set.built_in);
     if (set.block_spacing_s == 0)
         set.block_spacing_s = chain->spacing;
     coin_model_init(&net->coin, sim, chain,
@@ -152,7 +152,7 @@ struct full_net *full_net_new(const struct scenario_run *run, const struct full_
     net->coin.context = net;
     make_pool(&net->pool, &net->coin, &set);
     swarm_init(&net->swarm, sim, &net->pool.id);
-    net->swarm.is_built_in = set.built_in != NULL;
+    net->swarm.is_built_in = set.built_in != nullptr;
     net->swarm.tick = tick_port;
     net->swarm.next_deadline = port_deadline;
     net->tidy_links = TIDY_LINKS;
@@ -175,8 +175,8 @@ static void free_chain(struct full_node *node)
     miner_drop_jobs(node);
     chain_port_free(node->port);
     sharechain_free(node->chain);
-    node->port = NULL;
-    node->chain = NULL;
+    node->port = nullptr;
+    node->chain = nullptr;
 }
 
 void full_net_free(struct full_net *net, const struct scenario_run *run)
@@ -202,18 +202,18 @@ static void on_share(void *context, const struct new_share *news)
 {
     struct full_node *node = context;
     const struct full_net *net = node->net;
-    if (net->screening_share != NULL && !net->screening_share(net->watch_context, node, news))
+    if (net->screening_share != nullptr && !net->screening_share(net->watch_context, node, news))
         return;
-    if (node->swarm_node->network != NULL)
+    if (node->swarm_node->network != nullptr)
         network_share_became_valid(node->swarm_node->network, news);
 }
 
 static void on_tip(void *context, const struct new_tip *)
 {
     struct full_node *node = context;
-    if (node->port == NULL)
+    if (node->port == nullptr)
         return;
-    if (node->swarm_node->network != NULL)
+    if (node->swarm_node->network != nullptr)
         network_chain_moved(node->swarm_node->network);
     miner_link_changed(node);
 }
@@ -253,18 +253,18 @@ void full_node_open(struct full_node *node)
     node->port = or_abort(chain_port_new(env, node->chain));
     chain_port_table(node->port, &node->honest);
     node->table = node->honest;
-    if (node->twist != NULL) {
+    if (node->twist != nullptr) {
         node->swarm_node->is_hostile = true;
         node->twist(node, &node->table);
     }
     if (node->lacks_daemon)
-        chain_port_set_daemon_tip(node->port, NULL);
+        chain_port_set_daemon_tip(node->port, nullptr);
     full_node_follow_daemon(node);
 }
 
 void full_node_start(struct full_node *node)
 {
-    if (node->chain == NULL)
+    if (node->chain == nullptr)
         full_node_open(node);
     swarm_node_start(node->swarm_node);
     node->topic_block = (struct hash256){};
@@ -273,7 +273,7 @@ void full_node_start(struct full_node *node)
 
 void full_node_stop(struct full_node *node)
 {
-    if (node->swarm_node->network != NULL)
+    if (node->swarm_node->network != nullptr)
         swarm_node_stop(node->swarm_node, HOST_CRASHES);
     free_chain(node);
     node->line = (struct node_line){};
@@ -292,7 +292,7 @@ void full_net_fill(struct full_net *net, size_t count)
 
 void full_node_tidy(struct full_node *node)
 {
-    while (node->chain != NULL && !sharechain_is_tidy(node->chain))
+    while (node->chain != nullptr && !sharechain_is_tidy(node->chain))
         sharechain_tidy(node->chain, INT64_MAX);
 }
 
@@ -304,7 +304,7 @@ static void skip(struct full_net *net, int64_t ms, size_t blocks)
     // Shares that are under way arrive first: later ones are built on them.
     miners_pause(net, 2000);
     for (size_t i = 0; i < net->count; i++) {
-        was_up[i] = net->nodes[i]->swarm_node->network != NULL;
+        was_up[i] = net->nodes[i]->swarm_node->network != nullptr;
         if (was_up[i])
             swarm_node_stop(net->nodes[i]->swarm_node, HOST_CRASHES);
     }
@@ -333,7 +333,7 @@ void full_net_skip_blocks(struct full_net *net, size_t blocks)
 
 bool full_node_is_synced(const struct full_node *node)
 {
-    return node->swarm_node->network != NULL && network_is_synced(node->swarm_node->network);
+    return node->swarm_node->network != nullptr && network_is_synced(node->swarm_node->network);
 }
 
 bool full_node_is_current(const struct full_node *node)
@@ -358,7 +358,7 @@ size_t full_node_stored(const struct full_node *node)
     size_t size = 0;
     for (enum store_table table = 0; table < STORE_TABLES_COUNT; table++) {
         if (table != STORE_HEADERS)
-            raw_each(node->store, table, NULL, 0, add_size, &size);
+            raw_each(node->store, table, nullptr, 0, add_size, &size);
     }
     return size;
 }
@@ -367,6 +367,6 @@ size_t full_net_honest_banned(const struct full_net *net)
 {
     size_t banned = 0;
     for (size_t i = 0; i < net->count; i++)
-        banned += net->nodes[i]->twist == NULL ? net->nodes[i]->swarm_node->banned_honest : 0;
+        banned += net->nodes[i]->twist == nullptr ? net->nodes[i]->swarm_node->banned_honest : 0;
     return banned;
 }

@@ -68,19 +68,19 @@ struct full_node {
     const struct pool *pool; // that of the net, unless it is set before the first start
     struct swarm_node *swarm_node;
     struct store *store;
-    struct sharechain *chain; // NULL: down
+    struct sharechain *chain; // nullptr: down
     struct chain_port *port;
     struct network_chain table;
     struct miner miner;
     struct income income;
     struct node_line line;
-    struct node_watch *watch;       // NULL: it has no credit watch
-    struct stalled_daemon *stalled; // NULL: its daemon gets blocks (node_daemon.h)
+    struct node_watch *watch;       // nullptr: it has no credit watch
+    struct stalled_daemon *stalled; // nullptr: its daemon gets blocks (node_daemon.h)
     bool is_alone_in_skip;      // it is not synced while time is skipped, and receives no shares
     bool lacks_daemon;          // it gets headers only from peers, and has no miner
     size_t headers_count;       // headers that its daemon has given to the chain
     struct hash256 topic_block; // the block last passed to network_set_topic_block
-    // Makes the node hostile by changing its table; NULL: honest.
+    // Makes the node hostile by changing its table; nullptr: honest.
     void (*twist)(struct full_node *node, struct network_chain *table);
     struct network_chain honest; // the original table, for `twist`
     void *twist_data;
@@ -105,9 +105,10 @@ struct full_net {
     uint32_t tidy_links; // links between calls of full_node_tidy in a skip; each visits all links
     bool counts_income;
     uint8_t grain_shift; // of all miners; grains take most of the time of a long history
-    // Sees each share that becomes valid in a node, and returns whether to relay it. May be NULL.
+    // Sees each share that becomes valid in a node, and returns whether to relay it. May be
+    // nullptr.
     bool (*screening_share)(void *context, struct full_node *node, const struct new_share *share);
-    // Passes a share to another node while time is skipped. NULL: each arrives at once.
+    // Passes a share to another node while time is skipped. nullptr: each arrives at once.
     void (*deliver)(void *context, struct full_node *finder, struct full_node *receiver,
                     const struct made_share *made);
     void *watch_context; // passed to screening_share and deliver
@@ -125,7 +126,7 @@ struct full_options {
     uint32_t block_spacing_s;
     double coin_hashrate;
 };
-// options may be NULL.
+// options may be nullptr.
 struct full_net *full_net_new(const struct scenario_run *run, const struct full_options *options);
 // The same for scenarios with weeks of history. In a small run, blocks come every two minutes, so
 // that a window has a fifth of the links, and miners use a grain_shift that leaves one or two
@@ -136,7 +137,7 @@ void full_net_free(struct full_net *net, const struct scenario_run *run);
 // Payout script i, of a kind that the pool's chain pays.
 struct script full_net_script(const struct full_net *net, uint32_t i);
 
-// Adds a node that is down. options may be NULL.
+// Adds a node that is down. options may be nullptr.
 struct full_node *full_net_add(struct full_net *net, const struct host_options *options);
 // Opens only the node's chain.
 void full_node_open(struct full_node *node);

@@ -17,7 +17,7 @@ static struct full_node *owner_of(const struct full_net *net, enum coin coin,
         if (script_equal(script, coin == COIN_AUX ? &payee.aux : &payee.payout))
             return net->nodes[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 static void divide(const struct full_node *finder, const struct mint *mint, enum coin coin,
@@ -29,7 +29,7 @@ static void divide(const struct full_node *finder, const struct mint *mint, enum
     size_t count = mint_outputs(mint, coin, &payee, outputs);
     for (size_t i = 0; i < count; i++) {
         struct full_node *owner = owner_of(finder->net, coin, &outputs[i].script);
-        if (owner != NULL)
+        if (owner != nullptr)
             owner->income.earned[coin] += hashes * (double)outputs[i].amount / (double)value;
     }
 }

@@ -14,7 +14,7 @@ const struct refused_branches *__wrap_backend_refused_branches(struct backend *b
 
 struct ledger_block *__wrap_ledger_find(const struct ledger *, enum coin, const struct hash256 *)
 {
-    return NULL;
+    return nullptr;
 }
 
 const struct refused_branches *__wrap_backend_refused_branches(struct backend *)

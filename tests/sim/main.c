@@ -30,7 +30,7 @@ static const char usage[] =
 struct settings {
     const char *scenario;
     const char *except; // names, separated by commas
-    const char *pool;   // of the search; NULL: the seed draws it
+    const char *pool;   // of the search; nullptr: the seed draws it
     enum plan_fast fast;
     bool is_all;
     bool is_selection;
@@ -61,9 +61,9 @@ static void print_again(const struct scenario_run *run)
     printf("  again: build/tests/sim --scenario %s --nodes %zu --seed %" PRIu64 "%s%s",
            run->report->scenario, run->nodes, run->seed, run->is_small ? " --small" : "",
            run->report->has_real_crypto ? " --crypto real" : "");
-    if (run->except != NULL)
+    if (run->except != nullptr)
         printf(" --except '%s'", run->except);
-    if (run->pool != NULL)
+    if (run->pool != nullptr)
         printf(" --pool %s", run->pool);
     if (run->fast != FAST_NEVER)
         printf(" --fast-blocks %s", plan_fast_name(run->fast));
@@ -84,7 +84,7 @@ static void run_scenario(const struct scenario *scenario, const struct settings 
                                .has_log = settings->has_log,
                                .seed = settings->seed,
                                .trace_file = trace_file,
-                               .notes = settings->format == REPORT_TEXT ? stdout : NULL,
+                               .notes = settings->format == REPORT_TEXT ? stdout : nullptr,
                                .except = settings->except,
                                .pool = settings->pool,
                                .fast = settings->fast,
@@ -143,30 +143,30 @@ static uint64_t number_or_exit(const char *text, const char *option)
 }
 
 static const struct option options[] = {
-    {"scenario", required_argument, NULL, 'c'},
-    {"nodes", required_argument, NULL, 'n'},
-    {"seed", required_argument, NULL, 's'},
-    {"last-seed", required_argument, NULL, 'u'},
-    {"trace", required_argument, NULL, 't'},
-    {"crypto", required_argument, NULL, 'k'},
-    {"all", no_argument, NULL, 'a'},
-    {"selection", no_argument, NULL, 'e'},
-    {"list", no_argument, NULL, 'l'},
-    {"json", no_argument, NULL, 'j'},
-    {"small", no_argument, NULL, 'x'},
-    {"log", no_argument, NULL, 'g'},
-    {"help", no_argument, NULL, 'h'},
-    {"except", required_argument, NULL, 'z'},
-    {"pool", required_argument, NULL, 'p'},
-    {"fast-blocks", required_argument, NULL, 'f'},
-    {NULL, 0, NULL, 0},
+    {"scenario", required_argument, nullptr, 'c'},
+    {"nodes", required_argument, nullptr, 'n'},
+    {"seed", required_argument, nullptr, 's'},
+    {"last-seed", required_argument, nullptr, 'u'},
+    {"trace", required_argument, nullptr, 't'},
+    {"crypto", required_argument, nullptr, 'k'},
+    {"all", no_argument, nullptr, 'a'},
+    {"selection", no_argument, nullptr, 'e'},
+    {"list", no_argument, nullptr, 'l'},
+    {"json", no_argument, nullptr, 'j'},
+    {"small", no_argument, nullptr, 'x'},
+    {"log", no_argument, nullptr, 'g'},
+    {"help", no_argument, nullptr, 'h'},
+    {"except", required_argument, nullptr, 'z'},
+    {"pool", required_argument, nullptr, 'p'},
+    {"fast-blocks", required_argument, nullptr, 'f'},
+    {nullptr, 0, nullptr, 0},
 };
 
 static struct settings read_settings(int count, char **arguments)
 {
     struct settings settings = {.seed = 1, .format = REPORT_TEXT};
     int option;
-    while ((option = getopt_long(count, arguments, "", options, NULL)) != -1) {
+    while ((option = getopt_long(count, arguments, "", options, nullptr)) != -1) {
         if (option == 'c')
             settings.scenario = optarg;
         else if (option == 'z')
@@ -204,7 +204,7 @@ static struct settings read_settings(int count, char **arguments)
             exit(option == 'h' ? 0 : 2);
         }
     }
-    bool is_one = settings.scenario != NULL || settings.is_all || settings.is_selection;
+    bool is_one = settings.scenario != nullptr || settings.is_all || settings.is_selection;
     if (optind != count || (!is_one && !settings.is_list)) {
         fputs(usage, stderr);
         exit(2);
@@ -216,7 +216,7 @@ int main(int count, char **arguments)
 {
     struct settings settings = read_settings(count, arguments);
     struct totals totals = {0, 0};
-    FILE *trace_file = NULL;
+    FILE *trace_file = nullptr;
     bool is_known = settings.is_all || settings.is_selection;
     if (settings.is_list) {
         list();
@@ -224,7 +224,8 @@ int main(int count, char **arguments)
     }
     if (sodium_init() < 0)
         abort();
-    if (settings.trace_path != NULL && (trace_file = fopen(settings.trace_path, "w")) == NULL) {
+    if (settings.trace_path != nullptr &&
+        (trace_file = fopen(settings.trace_path, "w")) == nullptr) {
         fprintf(stderr, "sim: cannot write %s\n", settings.trace_path);
         return 2;
     }
@@ -235,7 +236,7 @@ int main(int count, char **arguments)
         is_known = true;
         run_seeds(&scenarios[i], &settings, trace_file, &totals);
     }
-    if (trace_file != NULL)
+    if (trace_file != nullptr)
         fclose(trace_file);
     if (!is_known) {
         fprintf(stderr, "sim: unknown scenario %s; see --list\n", settings.scenario);

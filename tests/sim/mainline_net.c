@@ -45,7 +45,7 @@ void mainline_net_init(struct mainline_net *net, struct sim *sim, size_t count)
             net->bootstrap[i] = host->endpoint;
         host_start(host, &engine, &net->hosts[i]);
     }
-    mainline_model_aim(&net->model, NULL, 0);
+    mainline_model_aim(&net->model, nullptr, 0);
 }
 
 void mainline_net_clear(struct mainline_net *net)

@@ -11,7 +11,7 @@
 
 static void *or_abort(void *memory)
 {
-    if (memory == NULL)
+    if (memory == nullptr)
         abort();
     return memory;
 }
@@ -122,7 +122,7 @@ static struct copies count_copies(const struct mesh *mesh)
 {
     struct copies copies = {0, 0, 0, 0};
     for (size_t i = 0; i < mesh->count; i++) {
-        if (mesh->nodes[i]->swarm_node->network == NULL)
+        if (mesh->nodes[i]->swarm_node->network == nullptr)
             continue;
         struct network_stats stats = network_stats(mesh->nodes[i]->swarm_node->network);
         copies.received += stats.gossip.shares_received;

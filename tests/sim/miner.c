@@ -29,7 +29,7 @@ static struct maker_spec spec_of(struct full_node *node)
 {
     struct host *host = node->swarm_node->host;
     const struct network *network = node->swarm_node->network;
-    bool follows_peers = network != NULL && !node->net->swarm.is_built_in;
+    bool follows_peers = network != nullptr && !node->net->swarm.is_built_in;
     uint32_t script =
         node->miner.has_one_payee ? 0 : (uint32_t)random_below(&host->sim->random, FULL_SCRIPTS);
     return (struct maker_spec){
@@ -67,7 +67,7 @@ void miner_solve(const struct mint *mint, enum maker_want want, struct share *sh
 {
     struct u256 grain_target = mint_grain_target(mint, share->info.grain_shift);
     if (want == MAKER_LINK)
-        work_model_solve(share->header, &mint->link_target, NULL);
+        work_model_solve(share->header, &mint->link_target, nullptr);
     else
         work_model_solve(share->header, &grain_target, &mint->link_target);
     maker_encode(mint, share, made);
@@ -78,10 +78,10 @@ static void hand_over(struct full_node *finder, const struct made_share *made)
     const struct full_net *net = finder->net;
     for (size_t i = 0; i < net->count; i++) {
         struct full_node *node = net->nodes[i];
-        if (node->chain == NULL || node->is_alone_in_skip ||
+        if (node->chain == nullptr || node->is_alone_in_skip ||
             node->swarm_node->host->partition != finder->swarm_node->host->partition)
             continue;
-        if (node != finder && net->deliver != NULL)
+        if (node != finder && net->deliver != nullptr)
             net->deliver(net->watch_context, finder, node, made);
         else if (node != finder)
             maker_add(node->chain, made, 1);
@@ -122,7 +122,7 @@ static bool find(struct full_node *node, const struct mint *mint, enum maker_wan
 bool miner_find(struct full_node *node, enum maker_want want)
 {
     struct mint *mint = miner_mint(node);
-    bool is_found = mint != NULL && find(node, mint, want);
+    bool is_found = mint != nullptr && find(node, mint, want);
     mint_release(mint);
     return is_found;
 }
@@ -166,7 +166,7 @@ enum work_jobs miner_jobs(struct full_node *node)
                                      .is_resting = node_watch_is_resting(node),
                                      .is_in_doubt = node_line_is_in_doubt(node),
                                      .not_synced =
-                                         full_node_is_current(node) ? NULL : "not synced"};
+                                         full_node_is_current(node) ? nullptr : "not synced"};
     return plan_choose(&facts).jobs;
 }
 
@@ -175,8 +175,8 @@ static void make_job(struct full_node *node)
     struct miner *miner = &node->miner;
     int64_t now_us = node->net->swarm.sim->now_us;
     node_line_follow(node);
-    struct mint *mint = miner_jobs(node) == WORK_JOBS_POOL ? miner_mint(node) : NULL;
-    if (mint == NULL) {
+    struct mint *mint = miner_jobs(node) == WORK_JOBS_POOL ? miner_mint(node) : nullptr;
+    if (mint == nullptr) {
         miner_drop_jobs(node);
         miner->renew_us = now_us + (node_watch_is_resting(node) ? 1000 * JOB_MS : RETRY_US);
         return;
@@ -258,7 +258,7 @@ static void work(void *context)
     if (miner->due_us != now_us)
         return;
     miner->due_us = -1;
-    if (node->chain == NULL || miner->hashrate <= 0)
+    if (node->chain == nullptr || miner->hashrate <= 0)
         return;
     income_book(node);
     if (miner->jobs_count > 0 && miner->share_us == now_us)
@@ -282,7 +282,7 @@ void miner_link_changed(struct full_node *node)
 {
     const struct miner *miner = &node->miner;
     const struct mint *mint =
-        miner->jobs_count > 0 ? miner->jobs[miner->jobs_count - 1].mint : NULL;
+        miner->jobs_count > 0 ? miner->jobs[miner->jobs_count - 1].mint : nullptr;
     if (surge_wants_job(&miner->surge, mint, sharechain_tip_height(node->chain),
                         sim_now(node->swarm_node->host).mono))
         miner_renew(node);
@@ -299,7 +299,7 @@ void miner_set_hashrate(struct full_node *node, double hashrate)
 
 static bool can_mine(const struct full_node *node)
 {
-    return node->chain != NULL && node->twist == NULL;
+    return node->chain != nullptr && node->twist == nullptr;
 }
 
 void miners_spread(struct full_net *net, double hashrate)
@@ -322,7 +322,7 @@ void miners_pause(struct full_net *net, int64_t ms)
 {
     size_t count = net->count;
     double *hashrates = calloc(count + 1, sizeof *hashrates);
-    if (hashrates == NULL)
+    if (hashrates == nullptr)
         abort();
     for (size_t i = 0; i < count; i++) {
         hashrates[i] = net->nodes[i]->miner.hashrate;

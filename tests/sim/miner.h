@@ -19,7 +19,7 @@ void miner_renew(struct full_node *node);
 void miner_link_changed(struct full_node *node);
 // Call it before the node's chain is freed.
 void miner_drop_jobs(struct full_node *node);
-// A mint on the node's best link and block, or NULL; the caller releases it.
+// A mint on the node's best link and block, or nullptr; the caller releases it.
 struct mint *miner_mint(struct full_node *node);
 // Finds a share at once, whatever the hashrate. False if it is not valid, or there is no mint.
 bool miner_find(struct full_node *node, enum maker_want want);

@@ -10,7 +10,7 @@
 
 struct stalled_daemon {
     size_t count;             // of the coin's blocks that it has
-    struct chain_behind *lag; // NULL while the node is down, which forgets it
+    struct chain_behind *lag; // nullptr while the node is down, which forgets it
     enum daemon_offer offer;
     int64_t look_us;
     struct mono_time poll_at;
@@ -22,13 +22,13 @@ static void judge(struct full_node *node)
     const struct hash256 tip = node_daemon_tip(node);
     const struct now now = sim_now(node->swarm_node->host);
     const enum daemon_offer before = daemon->offer;
-    if (daemon->lag == NULL)
+    if (daemon->lag == nullptr)
         daemon->lag = lag_model_new();
     daemon->offer = lag_model_judge(daemon->lag, node->chain, &tip,
                                     COIN_ANCHOR_HEIGHT + (int64_t)daemon->count, now);
     if (daemon->offer != before)
         miner_renew(node);
-    if (node->swarm_node->network == NULL || !mono_is_due(daemon->poll_at, now) ||
+    if (node->swarm_node->network == nullptr || !mono_is_due(daemon->poll_at, now) ||
         !lag_model_wants_headers(daemon->lag, now))
         return;
     daemon->poll_at = mono_after(now.mono, POLL_MS);
@@ -41,30 +41,30 @@ static void look(void *context)
     struct full_node *node = context;
     struct stalled_daemon *daemon = node->stalled;
     struct sim *sim = node->net->swarm.sim;
-    if (daemon == NULL || daemon->look_us != sim->now_us)
+    if (daemon == nullptr || daemon->look_us != sim->now_us)
         return;
     daemon->look_us += LOOK_US;
     sim_at(sim, daemon->look_us, look, node);
-    if (node->chain != NULL) {
+    if (node->chain != nullptr) {
         judge(node);
         return;
     }
     free(daemon->lag);
-    daemon->lag = NULL;
+    daemon->lag = nullptr;
     daemon->offer = DAEMON_OFFER_MAYBE_BEHIND;
 }
 
 void node_daemon_free(struct full_node *node)
 {
-    if (node->stalled != NULL)
+    if (node->stalled != nullptr)
         free(node->stalled->lag);
     free(node->stalled);
-    node->stalled = NULL;
+    node->stalled = nullptr;
 }
 
 void node_daemon_set_stalled(struct full_node *node, bool is_stalled)
 {
-    if (is_stalled == (node->stalled != NULL))
+    if (is_stalled == (node->stalled != nullptr))
         return;
     node_daemon_free(node);
     full_node_follow_daemon(node);
@@ -78,7 +78,7 @@ void node_daemon_set_stalled(struct full_node *node, bool is_stalled)
 
 struct hash256 node_daemon_tip(const struct full_node *node)
 {
-    if (node->stalled == NULL)
+    if (node->stalled == nullptr)
         return header_chain_best(sharechain_headers(node->chain))->id;
     struct hash256 id = header_id(coin_model_header(&node->net->coin, node->stalled->count));
     return id;
@@ -86,5 +86,5 @@ struct hash256 node_daemon_tip(const struct full_node *node)
 
 enum daemon_offer node_daemon_offer(const struct full_node *node)
 {
-    return node->stalled == NULL ? DAEMON_OFFER_GOOD : node->stalled->offer;
+    return node->stalled == nullptr ? DAEMON_OFFER_GOOD : node->stalled->offer;
 }

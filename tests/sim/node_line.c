@@ -7,9 +7,9 @@
 static void follow_peers(struct node_line *line, const struct swarm_node *own)
 {
     int64_t now_us = own->swarm->sim->now_us;
-    if (own->network == NULL)
+    if (own->network == nullptr)
         return;
-    if (network_has_outside_peer(own->network, NULL, 0)) {
+    if (network_has_outside_peer(own->network, nullptr, 0)) {
         line->has_outside_peer = true;
         line->seen_us = now_us;
     } else if (line->seen_us > own->started_us || now_us - own->started_us >= RECONNECT_US) {

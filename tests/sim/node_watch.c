@@ -20,7 +20,7 @@ void node_watch_begin(struct full_node *node)
 void node_watch_load(struct full_node *node)
 {
     struct node_watch *watch = node->watch;
-    if (watch == NULL)
+    if (watch == nullptr)
         return;
     watch->engine = (struct credit_watch){
         .env = &watch->env, .chain = node->chain, .may_rest = node->net->swarm.is_built_in};
@@ -40,14 +40,14 @@ static void save(struct node_watch *watch)
 
 void node_watch_add(struct full_node *node, const struct hash256 *share)
 {
-    if (node->watch != NULL)
+    if (node->watch != nullptr)
         credit_watch_add(&node->watch->engine, CREDIT_OWNER, share);
 }
 
 void node_watch_follow(struct full_node *node)
 {
     struct node_watch *watch = node->watch;
-    if (watch == NULL)
+    if (watch == nullptr)
         return;
     bool was_resting = node_watch_is_resting(node);
     const struct credit_news news = credit_watch_follow(&watch->engine, full_node_is_current(node),
@@ -67,7 +67,7 @@ void node_watch_follow(struct full_node *node)
 
 bool node_watch_is_resting(const struct full_node *node)
 {
-    return node->watch != NULL && credit_watch_is_resting(&node->watch->engine);
+    return node->watch != nullptr && credit_watch_is_resting(&node->watch->engine);
 }
 
 struct watch_totals node_watch_totals(const struct full_net *net)
@@ -75,7 +75,7 @@ struct watch_totals node_watch_totals(const struct full_net *net)
     struct watch_totals totals = {};
     for (size_t i = 0; i < net->count; i++) {
         const struct node_watch *watch = net->nodes[i]->watch;
-        if (watch == NULL)
+        if (watch == nullptr)
             continue;
         totals.rests += watch->rests;
         if (watch->strikes > totals.strikes_most)

@@ -63,7 +63,7 @@ struct pipe {
 
 static void queue_add(struct queue *queue, struct chunk *chunk)
 {
-    chunk->next = NULL;
+    chunk->next = nullptr;
     *queue->end = chunk;
     queue->end = &chunk->next;
 }
@@ -71,10 +71,10 @@ static void queue_add(struct queue *queue, struct chunk *chunk)
 static struct chunk *queue_take(struct queue *queue)
 {
     struct chunk *chunk = queue->first;
-    if (chunk == NULL)
-        return NULL;
+    if (chunk == nullptr)
+        return nullptr;
     queue->first = chunk->next;
-    if (queue->first == NULL)
+    if (queue->first == nullptr)
         queue->end = &queue->first;
     return chunk;
 }
@@ -82,7 +82,7 @@ static struct chunk *queue_take(struct queue *queue)
 static void queue_clear(struct queue *queue)
 {
     struct chunk *chunk;
-    while ((chunk = queue_take(queue)) != NULL)
+    while ((chunk = queue_take(queue)) != nullptr)
         free(chunk);
 }
 
@@ -116,17 +116,17 @@ static struct host_stream *find(const struct host *host, uint32_t number)
         if (host->streams[i].number == number)
             return &host->streams[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 static void open_end(struct pipe *pipe, unsigned side, uint32_t number)
 {
     struct host *host = pipe->hosts[side];
-    assert(find(host, number) == NULL);
+    assert(find(host, number) == nullptr);
     if (host->streams_count == host->streams_capacity) {
         host->streams_capacity = host->streams_capacity == 0 ? 8 : 2 * host->streams_capacity;
         host->streams = realloc(host->streams, host->streams_capacity * sizeof host->streams[0]);
-        if (host->streams == NULL)
+        if (host->streams == nullptr)
             abort();
     }
     host->streams[host->streams_count++] = (struct host_stream){number, (uint8_t)side, pipe};
@@ -141,7 +141,7 @@ static void close_end(struct pipe *pipe, unsigned side)
     if (!pipe->is_open[side])
         return;
     struct host_stream *stream = find(host, pipe->streams[side]);
-    assert(stream != NULL);
+    assert(stream != nullptr);
     *stream = host->streams[--host->streams_count];
     pipe->is_open[side] = false;
     release(pipe);
@@ -205,15 +205,15 @@ static void pump(struct pipe *pipe, unsigned side)
     drop_acks(way, now_us);
     if (way->in_flight == 0 && now_us - way->sent_us > IDLE_US)
         way->window = WINDOW_MIN;
-    while (pipe->is_up && way->unsent.first != NULL && way->in_flight < way->window &&
+    while (pipe->is_up && way->unsent.first != nullptr && way->in_flight < way->window &&
            way->acks_count < ACKS_MAX) {
         struct chunk *chunk = queue_take(&way->unsent);
         way->unsent_size -= chunk->size;
         send_chunk(pipe, side, chunk);
     }
-    if (way->unsent.first == NULL && way->is_ending)
+    if (way->unsent.first == nullptr && way->is_ending)
         end_way(pipe, side);
-    if (way->unsent.first == NULL || way->is_waiting || !pipe->is_up)
+    if (way->unsent.first == nullptr || way->is_waiting || !pipe->is_up)
         return;
     way->is_waiting = true;
     push(pipe, EVENT_WINDOW, side, way->acks[way->acks_first].at_us);
@@ -222,14 +222,14 @@ static void pump(struct pipe *pipe, unsigned side)
 size_t host_write(struct host *host, uint32_t stream, const uint8_t *data, size_t size)
 {
     const struct host_stream *end = find(host, stream);
-    assert(end != NULL);
+    assert(end != nullptr);
     struct pipe *pipe = end->pipe;
     unsigned side = end->side;
     struct way *way = &pipe->ways[side];
     for (size_t at = 0; at < size; at += CHUNK_MAX) {
         size_t part = size - at < CHUNK_MAX ? size - at : CHUNK_MAX;
         struct chunk *chunk = malloc(sizeof *chunk + part);
-        if (chunk == NULL)
+        if (chunk == nullptr)
             abort();
         chunk->size = part;
         memcpy(chunk->data, data + at, part);
@@ -247,10 +247,10 @@ void host_connect(struct host *host, uint32_t stream, const struct endpoint *to,
     struct sim *sim = host->sim;
     struct host *target = sim_find(sim, to);
     struct pipe *pipe = calloc(1, sizeof *pipe);
-    if (pipe == NULL)
+    if (pipe == nullptr)
         abort();
     pipe->hosts[0] = host;
-    pipe->hosts[1] = target == NULL ? host : target;
+    pipe->hosts[1] = target == nullptr ? host : target;
     for (unsigned side = 0; side < 2; side++) {
         struct way *way = &pipe->ways[side];
         way->unsent.end = &way->unsent.first;
@@ -260,7 +260,7 @@ void host_connect(struct host *host, uint32_t stream, const struct endpoint *to,
     open_end(pipe, 0, stream);
     pipe->port = to->port;
     pipe->is_punch = is_from_listener && host->nat != NAT_SYMMETRIC;
-    if (target != NULL && target != host &&
+    if (target != nullptr && target != host &&
         (host_admits(target, to->port) || pipe->is_punch || habit_traits(target->habit)->resets))
         push(pipe, EVENT_SYN, 1, sim->now_us + path_us(sim, host, target));
     else
@@ -270,7 +270,7 @@ void host_connect(struct host *host, uint32_t stream, const struct endpoint *to,
 void host_close(struct host *host, uint32_t stream, bool is_graceful)
 {
     const struct host_stream *end = find(host, stream);
-    if (end == NULL)
+    if (end == nullptr)
         return;
     struct pipe *pipe = end->pipe;
     unsigned side = end->side;
@@ -334,7 +334,7 @@ static void arrive_syn(struct pipe *pipe)
     struct host *host = pipe->hosts[1];
     struct host *from = pipe->hosts[0];
     struct sim *sim = host->sim;
-    if (!host->is_up || host->partition != from->partition || host->engine->accepted == NULL) {
+    if (!host->is_up || host->partition != from->partition || host->engine->accepted == nullptr) {
         push(pipe, EVENT_FIN, 0, sim->now_us + SIM_SYN_WAIT_US);
         return;
     }
@@ -377,7 +377,7 @@ static void arrive_chunk(struct pipe *pipe, const struct event *event)
     struct host *host = pipe->hosts[event->side];
     struct way *way = &pipe->ways[!event->side];
     struct chunk *chunk = queue_take(&way->travelling);
-    assert(chunk != NULL);
+    assert(chunk != nullptr);
     if (pipe->is_open[event->side]) {
         sim_trace(host->sim, event, chunk->data, chunk->size);
         host->bytes_received += chunk->size;
@@ -399,7 +399,7 @@ static void arrive_window(struct pipe *pipe, unsigned side)
     if (!pipe->is_open[side] || way->unsent_size > 0 || !way->was_full)
         return;
     way->was_full = false;
-    if (host->engine->drained != NULL)
+    if (host->engine->drained != nullptr)
         host->engine->drained(host->context, pipe->streams[side], sim_now(host));
     host_wake(host);
 }

@@ -78,7 +78,7 @@ const size_t scenarios_count = sizeof scenarios / sizeof scenarios[0];
 bool scenario_is_listed(const char *name, const char *names)
 {
     size_t size = strlen(name);
-    for (const char *at = names; at != NULL && (at = strstr(at, name)) != NULL; at += size)
+    for (const char *at = names; at != nullptr && (at = strstr(at, name)) != nullptr; at += size)
         if ((at == names || at[-1] == ',') && (at[size] == ',' || at[size] == '\0'))
             return true;
     return false;

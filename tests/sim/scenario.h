@@ -25,10 +25,10 @@ struct scenario_run {
     bool is_small; // as in --selection: scenarios with a long history make a cheaper one
     bool has_log;
     uint64_t seed;
-    FILE *trace_file;    // or NULL
-    FILE *notes;         // for an account of what happens, or NULL
-    const char *except;  // the list of --except, or NULL
-    const char *pool;    // of --pool, or NULL
+    FILE *trace_file;    // or nullptr
+    FILE *notes;         // for an account of what happens, or nullptr
+    const char *except;  // the list of --except, or nullptr
+    const char *pool;    // of --pool, or nullptr
     enum plan_fast fast; // of --fast-blocks
     struct report *report;
 };
@@ -44,7 +44,7 @@ struct scenario {
 extern const struct scenario scenarios[];
 extern const size_t scenarios_count;
 
-// True if the comma-separated list contains this name. The list may be NULL.
+// True if the comma-separated list contains this name. The list may be nullptr.
 bool scenario_is_listed(const char *name, const char *names);
 // Creates a simulation with the seed and trace of this run, and the usual faults of a network: per
 // thousand datagrams, 2 are lost, 5 delayed and 1 duplicated.

@@ -78,8 +78,8 @@ static bool is_operator(const struct mesh *mesh, const struct endpoint *endpoint
     const struct host *host = sim_find(mesh->swarm.sim, endpoint);
     // Callers appear with another port.
     struct endpoint usual = {endpoint->address, SIM_PORT};
-    host = host == NULL ? sim_find(mesh->swarm.sim, &usual) : host;
-    return host != NULL && mesh->nodes[host->index]->swarm_node->is_hostile;
+    host = host == nullptr ? sim_find(mesh->swarm.sim, &usual) : host;
+    return host != nullptr && mesh->nodes[host->index]->swarm_node->is_hostile;
 }
 
 struct siege {

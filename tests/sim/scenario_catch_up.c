@@ -230,7 +230,7 @@ static void catch_up(const struct scenario_run *run, struct full_options options
     report_at_most(report, "three weeks behind: synced after", finish(&catching, &outcome), seconds,
                    300);
 
-    catching = begin(full_net_add(net, NULL));
+    catching = begin(full_net_add(net, nullptr));
     report_holds(report, "new node: an answer in its proof is late", delay_proof(catching.node));
     report_at_most(report, "new node: synced after", finish(&catching, &outcome), seconds, 300);
     report_at_most(report, "new node: times that it fetched each skeleton",
@@ -240,7 +240,7 @@ static void catch_up(const struct scenario_run *run, struct full_options options
 
     full_node_stop(catching.node);
     turn_hostile(net->nodes[1], &altering);
-    catching = begin(full_net_add(net, NULL));
+    catching = begin(full_net_add(net, nullptr));
     report_at_most(report, "new node with a peer that alters grains: synced after",
                    finish(&catching, &outcome), seconds, 800);
     report_at_least(report, "altered grains", (double)altering.count, each, 1);

@@ -22,7 +22,7 @@ static void end_tie(struct full_net *net)
 void scenario_partition(const struct scenario_run *run)
 {
     struct report *report = run->report;
-    struct full_net *net = full_net_new(run, NULL);
+    struct full_net *net = full_net_new(run, nullptr);
     full_net_fill(net, run->nodes);
     miners_warm_up(net);
     sim_run_ms(net->swarm.sim, 300000);
@@ -65,7 +65,7 @@ struct delivery {
 static struct delivery *collect(const struct full_net *net)
 {
     struct delivery *deliveries = calloc(net->made_count, sizeof *deliveries);
-    if (deliveries == NULL)
+    if (deliveries == nullptr)
         abort();
     for (size_t i = 0; i < net->made_count; i++) {
         deliveries[i].share = buffer_init(CHAIN_SHARE_MAX);
@@ -84,7 +84,8 @@ static void deliver(struct full_node *node, const struct delivery *delivery, uin
     struct share_arrival arrival = {.source = source,
                                     .bytes = delivery->share.data,
                                     .size = delivery->share.size,
-                                    .body = delivery->body.size == 0 ? NULL : delivery->body.data,
+                                    .body =
+                                        delivery->body.size == 0 ? nullptr : delivery->body.data,
                                     .body_size = delivery->body.size,
                                     .is_sync = true};
     if (delivery->share.size > 0)
@@ -112,7 +113,7 @@ static struct full_node *feed(struct full_net *net, const struct delivery *deliv
     size_t headers_count = net->coin.count;
     size_t count = net->made_count + headers_count;
     size_t *places = calloc(count, sizeof *places);
-    if (places == NULL)
+    if (places == nullptr)
         abort();
     node->headers_count = headers_count; // its daemon gets headers late, too
     full_node_open(node);
@@ -133,7 +134,7 @@ static struct full_node *feed(struct full_net *net, const struct delivery *deliv
 void scenario_orders(const struct scenario_run *run)
 {
     struct report *report = run->report;
-    struct full_net *net = full_net_new(run, NULL);
+    struct full_net *net = full_net_new(run, nullptr);
     full_net_fill(net, run->nodes);
     miners_warm_up(net);
     sim_run_ms(net->swarm.sim, 3600000);

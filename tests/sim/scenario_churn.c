@@ -29,7 +29,7 @@ static void turn(void *context)
     struct coming *coming = context;
     struct dht_node *node = coming->node;
     struct sim *sim = node->net->sim;
-    bool was_up = node->dht != NULL;
+    bool was_up = node->dht != nullptr;
     if (was_up) {
         buffer_reset(&coming->saved);
         dht_save(node->dht, &coming->saved);
@@ -44,7 +44,7 @@ static void turn(void *context)
 static bool is_searching(void *context)
 {
     const struct dht_node *node = context;
-    return node->dht != NULL && !node->outcome.is_done;
+    return node->dht != nullptr && !node->outcome.is_done;
 }
 
 // Percentage of table entries that refer to nodes which are down.
@@ -55,7 +55,7 @@ static double dead_places(const struct dht_net *net)
     for (size_t i = 0; i < net->count; i++) {
         size_t cursor = 0;
         struct contact contact;
-        if (net->nodes[i]->dht == NULL)
+        if (net->nodes[i]->dht == nullptr)
             continue;
         while (dht_next_contact(net->nodes[i]->dht, &cursor, &contact)) {
             places++;
@@ -81,7 +81,7 @@ static void look_up(struct dht_net *net, struct report *report)
         dht_find(node->dht, DHT_SEARCH_NODES, &key, DHT_PATHS_ROUTINE, sim_now(node->host));
         host_wake(node->host);
         sim_run_while(sim, 20000, is_searching, node);
-        if (node->dht == NULL)
+        if (node->dht == nullptr)
             continue;
         const struct dht_node *nearest = dht_net_nearest(net, &key);
         done++;
@@ -102,7 +102,7 @@ void scenario_churn(const struct scenario_run *run)
     struct dht_net net;
     struct sim *sim = scenario_sim(run);
     struct coming *comings = calloc(run->nodes, sizeof *comings);
-    if (comings == NULL)
+    if (comings == nullptr)
         abort();
     dht_net_init(&net, sim);
     dht_net_fill(&net, run->nodes, JOINS_PER_SEC);
@@ -114,7 +114,7 @@ void scenario_churn(const struct scenario_run *run)
     sim_run_ms(sim, CHURN_MS);
     size_t up = 0;
     for (size_t i = 0; i < net.count; i++)
-        up += net.nodes[i]->dht != NULL;
+        up += net.nodes[i]->dht != nullptr;
     report_value(run->report, "nodes that are up", 100.0 * (double)up / (double)net.count, percent);
     report_at_least(run->report, "of them joined", 100.0 * (double)net.joined / (double)up, percent,
                     99);

@@ -86,7 +86,7 @@ void scenario_look_up(const struct scenario_run *run)
     struct sim *sim = scenario_sim(run);
     size_t count = LOOK_UPS < run->nodes / 2 ? LOOK_UPS : run->nodes / 2;
     struct asked *asked = calloc(count, sizeof *asked);
-    if (asked == NULL)
+    if (asked == nullptr)
         abort();
     dht_net_init(&net, sim);
     dht_net_fill(&net, run->nodes, JOINS_PER_SEC);
@@ -155,7 +155,7 @@ void scenario_join(const struct scenario_run *run)
     dht_net_kill(&net, DEAD_PERMILLE);
     size_t first = net.count;
     for (size_t i = 0; i < NEW_NODES; i++)
-        dht_node_start(dht_net_add(&net, &options), NULL);
+        dht_node_start(dht_net_add(&net, &options), nullptr);
     sim_run_ms(sim, 5000);
     report_joins(run, &net, first);
     // Restarts from the saved state.

@@ -94,7 +94,7 @@ static void find_block(struct mesh *mesh, const struct mesh_node *finder)
     uint8_t *block = calloc(1, BLOCK_SIZE);
     size_t share = toy_pool_make(&mesh->pool, &sim->random, sim->now_us);
     struct new_share told = toy_gossip_share(&mesh->pool, share, true);
-    if (block == NULL)
+    if (block == nullptr)
         abort();
     const struct chain_block found = {COIN_OWN, block, BLOCK_SIZE};
     network_block_found(finder->swarm_node->network, &told, &found, sim_now(host));

@@ -93,7 +93,7 @@ static void check_easing(struct easing *easing, struct full_node *node, const st
 static bool is_slow(struct full_node *node, struct easing *easing)
 {
     struct mint *mint = miner_mint(node);
-    if (mint == NULL)
+    if (mint == nullptr)
         return true;
     check_easing(easing, node, mint);
     double link_s = 0x1p256 / u256_to_double(&mint->link_target) / FULL_HASHRATE;
@@ -123,7 +123,7 @@ static double visit(struct full_net *net, double times, struct easing *easing)
 void scenario_departure(const struct scenario_run *run)
 {
     struct report *report = run->report;
-    struct full_net *net = full_net_new(run, NULL);
+    struct full_net *net = full_net_new(run, nullptr);
     struct easing easing = {};
     full_net_fill(net, run->nodes);
     miners_warm_up(net);
@@ -246,7 +246,7 @@ static double paid_to_old(struct full_node *node)
     struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
     const struct payee payee = {.payout = maker_script(NEW_SCRIPTS)};
     struct mint *mint = miner_mint(node);
-    if (mint == NULL)
+    if (mint == nullptr)
         return 0;
     size_t count = mint_outputs(mint, COIN_OWN, &payee, outputs);
     uint64_t paid = 0;

@@ -24,7 +24,7 @@ static void report_banned(const struct full_net *net, struct report *report)
 // Adds a node in this partition, which mines without peers if it has a hashrate.
 static struct full_node *add_to(struct full_net *net, unsigned partition, double hashrate)
 {
-    struct full_node *node = full_net_add(net, NULL);
+    struct full_node *node = full_net_add(net, nullptr);
     node->swarm_node->host->partition = partition;
     node->swarm_node->is_first |= hashrate > 0;
     node->miner.hashrate = hashrate;
@@ -59,7 +59,7 @@ static size_t count_following(const struct full_net *net, const struct link_view
     for (size_t i = 0; i < net->count; i++) {
         struct link_view own;
         const struct full_node *node = net->nodes[i];
-        count += node->chain != NULL && node->twist == NULL &&
+        count += node->chain != nullptr && node->twist == nullptr &&
                  sharechain_link_at(node->chain, link->height, &own) &&
                  hash_equal(&own.id, &link->id);
     }
@@ -72,7 +72,7 @@ static size_t count_notified(const struct full_net *net)
     size_t count = 0;
     for (size_t i = 0; i < net->count; i++) {
         struct chain_port_stats stats;
-        if (net->nodes[i]->port == NULL || net->nodes[i]->twist != NULL)
+        if (net->nodes[i]->port == nullptr || net->nodes[i]->twist != nullptr)
             continue;
         chain_port_stats(net->nodes[i]->port, &stats);
         count += stats.replacements + stats.deep_forks > 0;
@@ -87,7 +87,7 @@ static size_t count_working(struct full_net *net)
     for (size_t i = 0; i < net->count; i++) {
         struct full_node *node = net->nodes[i];
         miners_pause(net, 5000);
-        count += node->chain != NULL && node->twist == NULL && full_node_is_synced(node) &&
+        count += node->chain != nullptr && node->twist == nullptr && full_node_is_synced(node) &&
                  chain_has_same_window(net->nodes[0], node) && miner_find(node, MAKER_LINK);
     }
     return count;
@@ -350,7 +350,7 @@ static void find_and_send(struct full_node *finder, struct full_node *sender, en
     if (sharechain_share_bytes(finder->chain, &share.id, &bytes) != FOUND_YES)
         abort();
     share.body =
-        sharechain_body_bytes(finder->chain, &share.id, &body) == FOUND_YES ? body.data : NULL;
+        sharechain_body_bytes(finder->chain, &share.id, &body) == FOUND_YES ? body.data : nullptr;
     share.body_size = body.size;
     share.bytes = bytes.data;
     share.size = bytes.size;
@@ -383,7 +383,7 @@ static uint64_t count_relayed(const struct full_net *net)
 void scenario_old_anchors(const struct scenario_run *run)
 {
     struct report *report = run->report;
-    struct full_net *net = full_net_new(run, NULL);
+    struct full_net *net = full_net_new(run, nullptr);
     struct sim *sim = net->swarm.sim;
     full_net_fill(net, HONEST + 2);
     struct full_node *sender = net->nodes[HONEST];

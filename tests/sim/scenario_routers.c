@@ -37,7 +37,7 @@ static void run_pair(const struct scenario_run *run, const enum router_habit hab
     int64_t met_ms = second->met_us < 0 ? -1000 : (second->met_us - second->started_us) / 1000;
     counts->late += met_ms > MEETING_MS;
     counts->wrong += (second->peers > 0) != habits_can_meet(habits[0], habits[1]);
-    if (run->notes != NULL)
+    if (run->notes != nullptr)
         fprintf(run->notes, "  %5lld s  %s; %s\n", (long long)met_ms / 1000,
                 habit_traits(habits[0])->name, habit_traits(habits[1])->name);
     full_net_free(net, run);

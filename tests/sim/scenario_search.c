@@ -55,7 +55,7 @@ void search_note(const struct search *search, const char *format, ...)
 {
     FILE *out = search->run->notes;
     va_list arguments;
-    if (out == NULL)
+    if (out == nullptr)
         return;
     fprintf(out, "  %10.1f s  ", (double)(search->net->swarm.sim->now_us - search->start_us) / 1e6);
     va_start(arguments, format);
@@ -92,8 +92,8 @@ static void leave_out_faults(struct plan *plan, const char *numbers)
 
 static bool is_admitted_surge(const struct scenario_run *run)
 {
-    return run->seed == SURGE_SEED && run->pool == NULL && run->fast == FAST_NEVER &&
-           run->except != NULL && strcmp(run->except, SURGE_EXCEPT) == 0;
+    return run->seed == SURGE_SEED && run->pool == nullptr && run->fast == FAST_NEVER &&
+           run->except != nullptr && strcmp(run->except, SURGE_EXCEPT) == 0;
 }
 
 void search_begin(struct search *search)
@@ -102,7 +102,7 @@ void search_begin(struct search *search)
     const struct plan *plan = &search->plan;
     leave_out_faults(&search->plan, run->except);
     run->report->nodes = plan->nodes_count;
-    if (run->notes != NULL)
+    if (run->notes != nullptr)
         plan_print(plan, run->notes);
     const struct full_options options = {.built_in = plan->pool,
                                          .coin_hashrate = plan->coin_hashrate};
@@ -146,21 +146,21 @@ static bool passes(const struct scenario_run *run, struct seed seed, const char 
     run->report->events += report.events;
     run->report->virtual_seconds += report.virtual_seconds;
     run->report->trace = (run->report->trace * 31) ^ report.trace;
-    if (run->notes != NULL)
+    if (run->notes != nullptr)
         report_print(&report, REPORT_LINE);
-    if (run->notes != NULL && report_failed(&report) > 0 && seed.except != NULL)
+    if (run->notes != nullptr && report_failed(&report) > 0 && seed.except != nullptr)
         fprintf(run->notes, "  it ran with --except %s\n", seed.except);
-    if (run->notes != NULL && report_failed(&report) > 0 && pool != NULL)
+    if (run->notes != nullptr && report_failed(&report) > 0 && pool != nullptr)
         fprintf(run->notes, "  it ran with --pool %s\n", pool);
-    if (run->notes != NULL && report_failed(&report) > 0 && fast != FAST_NEVER)
+    if (run->notes != nullptr && report_failed(&report) > 0 && fast != FAST_NEVER)
         fprintf(run->notes, "  it ran with --fast-blocks %s\n", plan_fast_name(fast));
     return report_failed(&report) == 0;
 }
 
 void scenario_search_short(const struct scenario_run *run)
 {
-    size_t failed = !passes(run, kept_seeds[0], NULL, FAST_NEVER);
-    failed += !passes(run, (struct seed){CASH_SEED, NULL}, NULL, FAST_DURING);
+    size_t failed = !passes(run, kept_seeds[0], nullptr, FAST_NEVER);
+    failed += !passes(run, (struct seed){CASH_SEED, nullptr}, nullptr, FAST_DURING);
     report_at_most(run->report, "seeds that fail", (double)failed, (struct unit){"", 0}, 0);
 }
 
@@ -169,12 +169,12 @@ void scenario_search_seeds(const struct scenario_run *run)
     size_t kept = run->is_small ? SELECTION_SEEDS : sizeof kept_seeds / sizeof kept_seeds[0];
     size_t failed = 0;
     for (size_t i = 1; i < kept; i++) // search-short has the first
-        failed += !passes(run, kept_seeds[i], NULL, FAST_NEVER);
+        failed += !passes(run, kept_seeds[i], nullptr, FAST_NEVER);
     for (uint64_t i = 0; i < FURTHER_SEEDS && !run->is_small; i++)
-        failed += !passes(run, (struct seed){run->seed * 1000 + i, NULL},
-                          i % 4 == 3 ? PLAN_CASH_POOL : NULL, FAST_NEVER);
+        failed += !passes(run, (struct seed){run->seed * 1000 + i, nullptr},
+                          i % 4 == 3 ? PLAN_CASH_POOL : nullptr, FAST_NEVER);
     for (uint64_t i = 0; i < FAST_SEEDS && !run->is_small; i++)
-        failed += !passes(run, (struct seed){run->seed * 1000 + FURTHER_SEEDS + i, NULL}, NULL,
-                          i % 2 == 0 ? FAST_DURING : FAST_BEFORE);
+        failed += !passes(run, (struct seed){run->seed * 1000 + FURTHER_SEEDS + i, nullptr},
+                          nullptr, i % 2 == 0 ? FAST_DURING : FAST_BEFORE);
     report_at_most(run->report, "seeds that fail", (double)failed, (struct unit){"", 0}, 0);
 }

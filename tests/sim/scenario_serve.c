@@ -72,7 +72,7 @@ void scenario_serve(const struct scenario_run *run)
 {
     const struct host_options options = {};
     struct report *report = run->report;
-    struct full_net *net = full_net_new(run, NULL);
+    struct full_net *net = full_net_new(run, nullptr);
     struct sim *sim = net->swarm.sim;
     struct histogram quiet;
     struct histogram busy;

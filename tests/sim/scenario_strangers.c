@@ -48,10 +48,10 @@ struct strangers {
 static const struct full_node *find_node_with_daemon(const struct full_net *net)
 {
     for (size_t i = 0; i < net->count; i++) {
-        if (net->nodes[i]->port != NULL && !net->nodes[i]->lacks_daemon)
+        if (net->nodes[i]->port != nullptr && !net->nodes[i]->lacks_daemon)
             return net->nodes[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 // The liars know the pool, and follow its keys within a minute, except for one of the old block.
@@ -63,7 +63,7 @@ static void aim(void *context)
     struct mainline_id keys[MODEL_KEYS_MAX];
     sim_at(sim, sim->now_us + 1000 * MINUTE_MS, aim, all);
     const struct full_node *node = find_node_with_daemon(all->net);
-    if (node == NULL)
+    if (node == nullptr)
         return;
     chain_port_topic_blocks(node->port, blocks);
     if (hash_equal(&blocks[0], &all->aimed_at))
@@ -82,7 +82,7 @@ static void watch(void *context)
     struct stranger *stranger = context;
     const struct swarm_node *node = stranger->node->swarm_node;
     struct sim *sim = node->swarm->sim;
-    if (node->network == NULL)
+    if (node->network == nullptr)
         return;
     if (!full_node_is_synced(stranger->node)) {
         sim_at(sim, sim->now_us + WATCH_US, watch, stranger);
@@ -98,7 +98,7 @@ static bool can_join(const struct strangers *all)
     int64_t now_us = all->net->swarm.sim->now_us;
     for (size_t i = 0; i < all->net->count; i++) {
         const struct swarm_node *node = all->list[i].node->swarm_node;
-        if (node->network != NULL && node->host->nat == NAT_NONE &&
+        if (node->network != nullptr && node->host->nat == NAT_NONE &&
             node->started_us + ANNOUNCED_US <= now_us &&
             all->list[i].leaves_us > now_us + VISIT_US / 4)
             return true;

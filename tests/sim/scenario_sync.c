@@ -66,7 +66,7 @@ static size_t count_bans(const struct full_net *net)
 {
     size_t bans = 0;
     for (size_t i = 0; i < net->count; i++)
-        bans += net->nodes[i]->twist == NULL ? net->nodes[i]->swarm_node->banned : 0;
+        bans += net->nodes[i]->twist == nullptr ? net->nodes[i]->swarm_node->banned : 0;
     return bans;
 }
 
@@ -96,7 +96,7 @@ void scenario_lying_sync(const struct scenario_run *run)
 {
     const struct host_options options = {};
     struct report *report = run->report;
-    struct full_net *net = full_net_new(run, NULL);
+    struct full_net *net = full_net_new(run, nullptr);
     size_t liars = run->nodes * 2 / 5;
     full_net_fill(net, run->nodes - liars);
     miners_warm_up(net);
@@ -130,7 +130,7 @@ static struct fetched count_fetched(const struct full_net *net)
     struct fetched fetched = {0, 0};
     for (size_t i = 0; i < net->count; i++) {
         struct network_stats stats = network_stats(net->nodes[i]->swarm_node->network);
-        if (net->nodes[i]->twist != NULL)
+        if (net->nodes[i]->twist != nullptr)
             continue;
         fetched.bytes += stats.sync.bytes_fetched;
         fetched.objects += stats.sync.links_fetched + stats.sync.shares_fetched;
@@ -143,7 +143,7 @@ static size_t sync_memory(const struct full_net *net)
     size_t most = 0;
     for (size_t i = 0; i < net->count; i++) {
         struct network_stats stats = network_stats(net->nodes[i]->swarm_node->network);
-        if (net->nodes[i]->twist == NULL && stats.sync.memory > most)
+        if (net->nodes[i]->twist == nullptr && stats.sync.memory > most)
             most = stats.sync.memory;
     }
     return most;
@@ -166,7 +166,7 @@ void scenario_low_work(const struct scenario_run *run)
     const struct host_options options = {};
     struct full_node *attackers[LOW_NODES];
     struct report *report = run->report;
-    struct full_net *net = full_net_new(run, NULL);
+    struct full_net *net = full_net_new(run, nullptr);
     full_net_fill(net, run->nodes);
     miners_warm_up(net);
     for (unsigned i = 0; i < LOW_NODES; i++) {

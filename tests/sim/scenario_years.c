@@ -68,14 +68,15 @@ void scenario_retarget(const struct scenario_run *run)
     double step = difficulty_at(&net->coin, COIN_HISTORY + 3 * COIN_PERIOD) /
                   difficulty_at(&net->coin, COIN_HISTORY + 2 * COIN_PERIOD);
     report_at_least(report, "factor of the retarget", step, times, 3.99);
-    report_at_most(report, "a new node mints after", join(full_net_add(net, NULL)), seconds, 300);
+    report_at_most(report, "a new node mints after", join(full_net_add(net, nullptr)), seconds,
+                   300);
     // A node keeps a number of blocks, and these come too fast until the next retarget.
     full_net_skip_blocks(net, WINDOWS / 2 * window);
     double stored[2] = {(double)full_node_stored(net->nodes[0]),
                         (double)full_node_stored(net->nodes[1])};
     full_net_skip_blocks(net, WINDOWS / 2 * window);
     report_at_most(report, "after ten windows, another one mints after",
-                   join(full_net_add(net, NULL)), seconds, 300);
+                   join(full_net_add(net, nullptr)), seconds, 300);
     report_value(report, "store after five windows", stored[0] / 1e6, megabytes);
     report_at_most(report, "store after ten windows, times that",
                    (double)full_node_stored(net->nodes[0]) / stored[0], times, 1.1);
@@ -197,7 +198,8 @@ void scenario_decade(const struct scenario_run *run)
                    seconds, 30);
     report_at_most(report, "after three weeks, most", returns.weeks_s, seconds, 120);
     report_at_most(report, "after a year, most", returns.year_s, seconds, 120);
-    report_at_most(report, "a new node mints after", join(full_net_add(net, NULL)), seconds, 120);
+    report_at_most(report, "a new node mints after", join(full_net_add(net, nullptr)), seconds,
+                   120);
     report_value(report, "store without headers after three years", first.stored / 1e6, megabytes);
     report_at_most(report, "at the end, times that", last.stored / first.stored, times, 1.15);
     report_at_most(report, "shares in memory at the end, times those", last.shares / first.shares,

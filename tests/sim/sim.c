@@ -16,13 +16,13 @@
 struct timer {
     void (*run)(void *context);
     void *context;
-    struct host *host; // NULL: an event of the simulation
+    struct host *host; // nullptr: an event of the simulation
     unsigned life;
 };
 
 static void *or_abort(void *memory)
 {
-    if (memory == NULL)
+    if (memory == nullptr)
         abort();
     return memory;
 }
@@ -67,7 +67,7 @@ void sim_free(struct sim *sim)
         if (sim->hosts[i]->is_up)
             host_stop(sim->hosts[i], HOST_VANISHES);
     }
-    while (events_first(&sim->events) != NULL) {
+    while (events_first(&sim->events) != nullptr) {
         struct event event = events_pop(&sim->events);
         drop(&event);
     }
@@ -155,7 +155,7 @@ struct host *sim_find(const struct sim *sim, const struct endpoint *endpoint)
                 return host;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static struct ip address_of(size_t index)
@@ -225,7 +225,7 @@ void host_stop(struct host *host, enum host_stop how)
     assert(host->is_up);
     pipes_stop(host, how == HOST_VANISHES);
     host->is_up = false;
-    host->context = NULL;
+    host->context = nullptr;
     host->tick_us = INT64_MAX;
     host->life++;
 }
@@ -259,7 +259,7 @@ int64_t host_work(struct host *host, int64_t us)
 void sim_at(struct sim *sim, int64_t at_us, void (*run)(void *context), void *context)
 {
     struct timer *timer = or_abort(malloc(sizeof *timer));
-    *timer = (struct timer){run, context, NULL, 0};
+    *timer = (struct timer){run, context, nullptr, 0};
     events_push(&sim->events, (struct event){.at_us = at_us, .what = timer, .kind = EVENT_TIMER});
 }
 
@@ -276,11 +276,11 @@ static void run_timer(struct sim *sim, const struct event *event)
 {
     struct timer timer = *(struct timer *)event->what;
     free(event->what);
-    if (timer.host != NULL && timer.host->life != timer.life)
+    if (timer.host != nullptr && timer.host->life != timer.life)
         return;
     sim->handled++;
     timer.run(timer.context);
-    if (timer.host != NULL)
+    if (timer.host != nullptr)
         host_wake(timer.host);
 }
 
@@ -329,7 +329,7 @@ static void run_event(struct sim *sim, const struct event *event)
 static void fetch_next(struct sim *sim)
 {
     const struct event *next = events_first(&sim->events);
-    if (next == NULL || next->host >= sim->hosts_count)
+    if (next == nullptr || next->host >= sim->hosts_count)
         return;
     const struct host *host = sim->hosts[next->host];
     sim_fetch(next->what, 256);
@@ -338,19 +338,19 @@ static void fetch_next(struct sim *sim)
         if (next[i].host < sim->hosts_count)
             sim_fetch(sim->hosts[next[i].host], sizeof *host);
     }
-    if (host->is_up && host->engine->fetch != NULL)
+    if (host->is_up && host->engine->fetch != nullptr)
         host->engine->fetch(host->context);
 }
 
 static uint64_t proofs_checked(const struct sim *sim)
 {
-    return sim->count_proofs == NULL ? 0 : sim->count_proofs();
+    return sim->count_proofs == nullptr ? 0 : sim->count_proofs();
 }
 
 void sim_run_until(struct sim *sim, int64_t at_us)
 {
     const struct event *next;
-    while ((next = events_first(&sim->events)) != NULL && next->at_us <= at_us) {
+    while ((next = events_first(&sim->events)) != nullptr && next->at_us <= at_us) {
         struct event event = events_pop(&sim->events);
         fetch_next(sim);
         sim->now_us = event.at_us;
@@ -402,7 +402,7 @@ void sim_trace(struct sim *sim, const struct event *event, const uint8_t *data, 
     sim->trace = mix_number(sim->trace, (uint64_t)event->at_us);
     sim->trace = mix_number(sim->trace, (uint64_t)event->host << 8 | event->kind);
     sim->trace = mix_number(sim->trace, content);
-    if (sim->options.trace != NULL)
+    if (sim->options.trace != nullptr)
         fprintf(sim->options.trace, "%lld %u %u %zu %016llx\n", (long long)event->at_us,
                 event->host, event->kind, size, (unsigned long long)content);
 }

@@ -32,8 +32,8 @@ struct pipe;
 // keep their ports.
 enum nat { NAT_NONE, NAT_FULL_CONE, NAT_PORT_RESTRICTED, NAT_SYMMETRIC };
 
-// Interface between the simulation and an engine. Functions that are never needed may be NULL. The
-// engine assigns the numbers of streams.
+// Interface between the simulation and an engine. Functions that are never needed may be nullptr.
+// The engine assigns the numbers of streams.
 struct engine {
     void (*datagram)(void *context, const struct endpoint *from, const uint8_t *data, size_t size,
                      struct now now);
@@ -45,7 +45,7 @@ struct engine {
     void (*closed)(void *context, uint32_t stream, struct now now);
     void (*tick)(void *context, struct now now);
     struct mono_time (*next_deadline)(const void *context);
-    // Prefetches the memory that the next call will read. NULL if it is small.
+    // Prefetches the memory that the next call will read. nullptr if it is small.
     void (*fetch)(const void *context);
 };
 
@@ -105,7 +105,7 @@ struct sim_options {
     unsigned duplicate_permille;
     int64_t uplink_bits; // per second; 0: 20 Mbit/s
     bool has_log;        // the hosts log to standard error
-    FILE *trace;         // one line per delivery, or NULL
+    FILE *trace;         // one line per delivery, or nullptr
 };
 
 struct sim {
@@ -119,9 +119,10 @@ struct sim {
     uint32_t *by_address; // hash table of host indexes + 1
     size_t by_address_size;
     struct log *log;
-    uint64_t (*count_proofs)(void); // proof-of-work hashes of all hosts so far; NULL: not counted
-    uint64_t trace;                 // hash of all deliveries so far
-    uint64_t handled;               // events that had an effect
+    uint64_t (*count_proofs)(
+        void);        // proof-of-work hashes of all hosts so far; nullptr: not counted
+    uint64_t trace;   // hash of all deliveries so far
+    uint64_t handled; // events that had an effect
     uint64_t delivered;
     uint64_t dropped_queue; // dropped because the queue of the up-link was full
     uint64_t dropped_loss;
@@ -139,7 +140,7 @@ struct host_options {
     int64_t clock_error_ms;
 };
 struct host *sim_add_host(struct sim *sim, const struct host_options *options);
-// The host at this endpoint, or NULL.
+// The host at this endpoint, or nullptr.
 struct host *sim_find(const struct sim *sim, const struct endpoint *endpoint);
 // Its address with the mapped port, or else with the listening one.
 struct endpoint host_outside(const struct host *host);

@@ -12,7 +12,7 @@
 
 static void *or_abort(void *memory)
 {
-    if (memory == NULL)
+    if (memory == nullptr)
         abort();
     return memory;
 }
@@ -152,7 +152,7 @@ static void note_banned(void *context, uint32_t, const char *reason, struct now 
     struct swarm_node *node = context;
     node->banned++;
     node->banned_honest += has_banned_honest(node, now);
-    if (node->swarm->banned != NULL)
+    if (node->swarm->banned != nullptr)
         node->swarm->banned(node, reason);
 }
 
@@ -226,7 +226,7 @@ static void tick(void *context, struct now now)
 {
     struct swarm_node *node = context;
     network_tick(node->network, now);
-    if (node->swarm->tick != NULL)
+    if (node->swarm->tick != nullptr)
         node->swarm->tick(node, now);
 }
 
@@ -234,7 +234,7 @@ static struct mono_time next_deadline(const void *context)
 {
     const struct swarm_node *node = context;
     struct mono_time deadline = network_next_deadline(node->network);
-    return node->swarm->next_deadline == NULL
+    return node->swarm->next_deadline == nullptr
                ? deadline
                : mono_min(deadline, node->swarm->next_deadline(node));
 }
@@ -280,12 +280,12 @@ void swarm_node_start(struct swarm_node *node)
                                     .chain = node->chain,
                                     .events = events_of(node),
                                     .seeds = seeds,
-                                    .saved = node->saved.size == 0 ? NULL : node->saved.data,
+                                    .saved = node->saved.size == 0 ? nullptr : node->saved.data,
                                     .saved_size = node->saved.size,
                                     .port = SIM_PORT,
                                     .has_ipv4 = true,
                                     .is_crowded = swarm->is_club,
-                                    .has_rendezvous = swarm->bootstrap != NULL,
+                                    .has_rendezvous = swarm->bootstrap != nullptr,
                                     .needs_peers = true,
                                     .is_entry_point = node->host->index < SWARM_SEEDS,
                                     .is_first_node = node->is_first,
@@ -293,8 +293,8 @@ void swarm_node_start(struct swarm_node *node)
                                         swarm->is_built_in || swarm->is_club ? 0 : SEEN_MAX,
                                     .records_max = RECORDS_MAX};
     for (size_t i = 0; i < SWARM_SEEDS && i < swarm->count && !config.has_rendezvous; i++) {
-        const struct swarm_node *seed = node->seed == NULL ? swarm->nodes[i] : node->seed;
-        if (seed != node && (node->seed == NULL || i == 0))
+        const struct swarm_node *seed = node->seed == nullptr ? swarm->nodes[i] : node->seed;
+        if (seed != node && (node->seed == nullptr || i == 0))
             seeds[config.seeds_count++] =
                 (struct network_seed){host_outside(seed->host), seed->identity.dht_key};
     }
@@ -313,7 +313,7 @@ void swarm_node_stop(struct swarm_node *node, enum host_stop how)
 {
     host_stop(node->host, how);
     network_free(node->network);
-    node->network = NULL;
+    node->network = nullptr;
     node->peers = 0;
 }
 
@@ -321,7 +321,7 @@ struct swarm_node *swarm_pick(struct swarm *swarm)
 {
     for (;;) {
         struct swarm_node *node = swarm->nodes[random_below(&swarm->sim->random, swarm->count)];
-        if (node->network != NULL && !node->is_hostile)
+        if (node->network != nullptr && !node->is_hostile)
             return node;
     }
 }
@@ -332,7 +332,7 @@ size_t swarm_count_false_claims(const struct swarm *swarm)
     for (size_t i = 0; i < swarm->count; i++) {
         const struct swarm_node *node = swarm->nodes[i];
         const struct endpoint outside = host_outside(node->host);
-        if (node->network == NULL)
+        if (node->network == nullptr)
             continue;
         struct network_stats stats = network_stats(node->network);
         bool is_wrong = stats.own_ipv4.port != 0 && !endpoint_equal(&stats.own_ipv4, &outside);
@@ -346,7 +346,7 @@ size_t swarm_count(const struct swarm *swarm, size_t peers)
     size_t count = 0;
     for (size_t i = 0; i < swarm->count; i++) {
         const struct swarm_node *node = swarm->nodes[i];
-        count += node->network != NULL && !node->is_hostile && node->peers >= peers;
+        count += node->network != nullptr && !node->is_hostile && node->peers >= peers;
     }
     return count;
 }

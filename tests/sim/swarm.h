@@ -19,7 +19,7 @@ struct swarm_node {
     struct identity identity;
     const struct network_chain *chain; // set before swarm_node_start
     void *owner;                       // for the scenario's use
-    struct network *network;           // NULL: down
+    struct network *network;           // nullptr: down
     struct buffer saved;               // last saved state
     int64_t started_us;
     int64_t met_us;         // first connected peer; -1: none yet
@@ -30,10 +30,10 @@ struct swarm_node {
     int64_t block_us;       // arrival of a whole block; 0: never
     bool is_hostile;
     bool is_first;                 // as with --first-node
-    const struct swarm_node *seed; // its only seed, or NULL
+    const struct swarm_node *seed; // its only seed, or nullptr
     bool is_learning;              // the node must find out its public address
     // Gets the messages that the engine sends to peers, in place of the connection (wire_tap.h).
-    // May be NULL.
+    // May be nullptr.
     void (*tap)(struct swarm_node *node, const struct wire_message *message);
 };
 
@@ -43,7 +43,7 @@ struct swarm {
     struct swarm_node **nodes;
     size_t count;
     size_t capacity;
-    const struct endpoint *bootstrap; // of the mainline DHT; NULL: no rendezvous
+    const struct endpoint *bootstrap; // of the mainline DHT; nullptr: no rendezvous
     size_t bootstrap_count;
     uint64_t private_datagrams; // sent to addresses that are not public
     // As in a built-in pool: there is no first node, and no peer's clock dates a share. Nodes
@@ -51,9 +51,9 @@ struct swarm {
     bool is_built_in;
     // As in a private pool, peers may share addresses. Nodes remember as many shares as a real one.
     bool is_club;
-    // A node has banned a peer. May be NULL.
+    // A node has banned a peer. May be nullptr.
     void (*banned)(struct swarm_node *node, const char *reason);
-    // Runs other duties of a node after each tick; NULL: none.
+    // Runs other duties of a node after each tick; nullptr: none.
     void (*tick)(struct swarm_node *node, struct now now);
     struct mono_time (*next_deadline)(const struct swarm_node *node);
 };

@@ -150,7 +150,7 @@ static enum verdict add_share(void *context, const struct share_arrival *arrival
         return VERDICT_INVALID;
     set_bit(chain->coming, share);
     struct check *check = malloc(sizeof *check);
-    if (check == NULL)
+    if (check == nullptr)
         abort();
     *check = (struct check){chain, share};
     host_at(chain->host, done_us, end_check, check);
@@ -184,7 +184,7 @@ static enum found links_after(void *context, const struct locator *known, size_t
 {
     const struct toy_chain *chain = context;
     *from = chain->pool->pool_id;
-    return no_headers_after(context, NULL, known, count_max, out);
+    return no_headers_after(context, nullptr, known, count_max, out);
 }
 
 // There are no links, so there is nothing to prove.
@@ -195,7 +195,7 @@ static size_t link_locator(void *context, uint32_t, struct hash256 *ids)
 
 static struct chain_proof *proof_new(void *, const struct hash256 *)
 {
-    return NULL;
+    return nullptr;
 }
 
 static enum chain_proof_result proof_step(struct chain_proof *, const uint8_t *, size_t,
@@ -206,7 +206,7 @@ static enum chain_proof_result proof_step(struct chain_proof *, const uint8_t *,
 
 static void proof_free(struct chain_proof *proof)
 {
-    assert(proof == NULL);
+    assert(proof == nullptr);
 }
 
 static enum found proof_accept(void *, const struct chain_proof *, struct chain_plan *, struct now)

@@ -14,7 +14,7 @@ static bool tap(const struct transport *transport, struct wire_message message)
 {
     const struct stream *stream = transport->context;
     struct swarm_node *node = stream->network->events.context;
-    if (node->tap == NULL)
+    if (node->tap == nullptr)
         return false;
     message.peer = stream->number;
     message.to = host_of(node, stream);
@@ -50,7 +50,7 @@ bool __wrap_transport_send_shared(struct transport *transport, enum transport_la
 void wire_tap_send(struct swarm_node *node, const struct wire_message *message)
 {
     struct stream *stream = network_stream(node->network, message->peer);
-    if (stream == NULL)
+    if (stream == nullptr)
         return;
     network_touch(stream);
     __real_transport_send(stream->transport, message->lane, message->type, message->data,

@@ -7,7 +7,7 @@
 
 struct wire_message {
     uint32_t peer;
-    const struct host *to; // NULL: not known
+    const struct host *to; // nullptr: not known
     enum transport_lane lane;
     uint8_t type;
     const uint8_t *data;

@@ -65,7 +65,7 @@ void work_model_spoil(uint8_t *bytes, size_t size, size_t offset)
 void work_model_solve(uint8_t header[HEADER_SIZE], const struct u256 *target,
                       const struct u256 *missed)
 {
-    assert(missed == NULL || u256_compare(missed, target) < 0);
+    assert(missed == nullptr || u256_compare(missed, target) < 0);
     struct hash256 pow;
     memcpy(header, version, sizeof version);
     struct header fields = header_decode(header);
@@ -74,5 +74,5 @@ void work_model_solve(uint8_t header[HEADER_SIZE], const struct u256 *target,
         fields.nonce++;
         header_encode(&fields, header);
         pow = header_id(header);
-    } while (!target_is_met(&pow, target) || (missed != NULL && target_is_met(&pow, missed)));
+    } while (!target_is_met(&pow, target) || (missed != nullptr && target_is_met(&pow, missed)));
 }

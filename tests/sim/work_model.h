@@ -10,7 +10,7 @@
 #include "node/coin/header.h"
 
 // Sets version and nonce so that the hash meets `target`, and is uniform within it. If `missed` is
-// not NULL, the hash does not meet this smaller target.
+// not nullptr, the hash does not meet this smaller target.
 void work_model_solve(uint8_t header[HEADER_SIZE], const struct u256 *target,
                       const struct u256 *missed);
 // Call before changing the byte at this offset. A header that contains it loses its work, as a real

@@ -24,7 +24,7 @@ static struct store *open_store(const char *path, uint32_t schema)
     struct error error;
     struct store *store = store_lmdb_open(
         &(struct store_lmdb_options){.path = path, .delay_ms = UINT_MAX, .schema = schema}, &error);
-    if (store == NULL) {
+    if (store == nullptr) {
         fprintf(stderr, "%s\n", error.text);
         exit(1);
     }
@@ -37,7 +37,7 @@ static bool add_block(struct store *store, uint32_t height, struct script script
     struct ledger_block block = {
         .height = height, .time = BEGIN_S + 900 * height, .outputs = outputs, .outputs_count = 1};
     crypto_generichash(block.id.bytes, sizeof(block.id), (const uint8_t *)&height, sizeof(height),
-                       NULL, 0);
+                       nullptr, 0);
     if (others > 0) {
         for (uint32_t i = 1; i < OUTPUTS; i++)
             outputs[block.outputs_count++] = (struct coinbase_output){
@@ -62,8 +62,8 @@ int main(int argc, char **argv)
     if (!store_close(store))
         return 1;
     store = open_store(argv[1], schema);
-    const uint32_t others = argc == 5 ? (uint32_t)strtoul(argv[4], NULL, 10) : 0;
-    for (uint32_t i = 1; i <= strtoul(argv[3], NULL, 10); i++) {
+    const uint32_t others = argc == 5 ? (uint32_t)strtoul(argv[4], nullptr, 10) : 0;
+    for (uint32_t i = 1; i <= strtoul(argv[3], nullptr, 10); i++) {
         if (!add_block(store, i, script, others))
             return 1;
     }

@@ -180,7 +180,7 @@ void bad_peer_wait(int fd, bool wants_to_write, int ms)
 
 [[noreturn]] static void fail(const char *what, const char *value)
 {
-    fprintf(stderr, "bad_peer: %s: %s\n", what, value == NULL ? "missing" : value);
+    fprintf(stderr, "bad_peer: %s: %s\n", what, value == nullptr ? "missing" : value);
     exit(STATUS_USAGE);
 }
 
@@ -189,8 +189,8 @@ static struct transport_key read_key(const char *path)
 {
     uint8_t bytes[IDENTITY_KEY_FILE_SIZE + 1];
     struct identity identity;
-    FILE *file = path == NULL ? NULL : fopen(path, "rb");
-    if (file == NULL)
+    FILE *file = path == nullptr ? nullptr : fopen(path, "rb");
+    if (file == nullptr)
         fail("--victim: must be a readable identity.key", path);
     size_t size = fread(bytes, 1, sizeof bytes, file);
     fclose(file);
@@ -205,11 +205,11 @@ static struct transport_key read_key(const char *path)
 static struct membership read_membership(const struct typed *typed)
 {
     struct membership membership = {.puzzle_bits = IDENTITY_PUZZLE_BITS_TEST,
-                                    .is_private = typed->secret != NULL};
-    if (typed->pool_id == NULL || !hash_from_hex(&membership.pool_id, typed->pool_id))
+                                    .is_private = typed->secret != nullptr};
+    if (typed->pool_id == nullptr || !hash_from_hex(&membership.pool_id, typed->pool_id))
         fail("--pool-id: must have 64 hex digits", typed->pool_id);
-    if (typed->secret != NULL && !hex_decode(typed->secret, strlen(typed->secret),
-                                             membership.secret, sizeof membership.secret))
+    if (typed->secret != nullptr && !hex_decode(typed->secret, strlen(typed->secret),
+                                                membership.secret, sizeof membership.secret))
         fail("--secret: must have 64 hex digits", typed->secret);
     return membership;
 }

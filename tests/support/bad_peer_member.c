@@ -180,7 +180,7 @@ static void make_transport(struct member *member, struct now now)
                                             .events = &events,
                                             .context = member};
     member->transport = transport_new(&config, now);
-    member->is_gone = member->transport == NULL;
+    member->is_gone = member->transport == nullptr;
 }
 
 static void hear(struct member *member, uint8_t *bytes)

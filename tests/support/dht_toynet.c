@@ -16,7 +16,7 @@ struct datagram_in_flight {
 struct dht_toynet *toynet_new(uint64_t seed)
 {
     struct dht_toynet *toynet = calloc(1, sizeof *toynet);
-    assert(toynet != NULL);
+    assert(toynet != nullptr);
     toynet->seeded.state = seed;
     toynet->env = seeded_env(&toynet->seeded);
     toynet->membership.puzzle_bits = IDENTITY_PUZZLE_BITS_TEST;
@@ -71,7 +71,7 @@ static void send_datagram(void *context, const struct endpoint *to, const uint8_
     if (seeded_below(&toynet->seeded, 100) < toynet->loss_percent)
         return;
     struct datagram_in_flight *flight = malloc(sizeof *flight + size);
-    assert(flight != NULL);
+    assert(flight != nullptr);
     flight->from = node->index;
     flight->to = index;
     flight->size = size;
@@ -134,7 +134,7 @@ static void make_engine(struct toynet_node *node)
                                 .has_ipv4 = true,
                                 .records_max = toynet->records_max};
     node->dht = dht_new(&toynet->env, &config, toynet->now);
-    assert(node->dht != NULL);
+    assert(node->dht != nullptr);
     dht_set_endpoint(node->dht, &node->endpoint, toynet->now);
 }
 
@@ -187,7 +187,7 @@ struct toynet_node *toynet_add_liar(struct dht_toynet *toynet)
 void toynet_kill(struct toynet_node *node)
 {
     dht_free(node->dht);
-    node->dht = NULL;
+    node->dht = nullptr;
     node->deadline_ms = INT64_MAX;
 }
 
@@ -208,7 +208,7 @@ static void lie(struct toynet_node *node, const struct toynet_node *requester,
     record_init(&record, &node->identity, &toynet->membership, 1, toynet->now.wall);
     record_sign(&record, &node->identity);
     struct buffer out = buffer_init_fixed(record_bytes, sizeof record_bytes);
-    if (node->robs == NULL)
+    if (node->robs == nullptr)
         record_encode(&record, &out);
     else
         dht_own_record(node->robs->dht, &out, toynet->now);
@@ -243,19 +243,19 @@ static void deliver(struct dht_toynet *toynet, const struct datagram_in_flight *
     if (node->is_liar && datagram_head_decode(flight->data, flight->size, &head) &&
         head.kind == DATAGRAM_REQUEST)
         lie(node, from, &head, flight);
-    if (node->dht == NULL)
+    if (node->dht == nullptr)
         return;
     dht_receive(node->dht, &from->endpoint, flight->data, flight->size, toynet->now);
     node->deadline_ms = dht_next_deadline(node->dht).ms;
 }
 
-// The node with the next deadline, or NULL.
+// The node with the next deadline, or nullptr.
 static struct toynet_node *next_node(struct dht_toynet *toynet)
 {
-    struct toynet_node *next = NULL;
+    struct toynet_node *next = nullptr;
     for (size_t i = 0; i < toynet->nodes_count; i++) {
         struct toynet_node *node = &toynet->nodes[i];
-        if (node->dht != NULL && (next == NULL || node->deadline_ms < next->deadline_ms))
+        if (node->dht != nullptr && (next == nullptr || node->deadline_ms < next->deadline_ms))
             next = node;
     }
     return next;
@@ -265,11 +265,11 @@ static struct toynet_node *next_node(struct dht_toynet *toynet)
 static bool step(struct dht_toynet *toynet, int64_t end_ms)
 {
     struct toynet_node *node = next_node(toynet);
-    int64_t tick_ms = node == NULL ? INT64_MAX : node->deadline_ms;
+    int64_t tick_ms = node == nullptr ? INT64_MAX : node->deadline_ms;
     void *flight;
     if (!flights_advance(&toynet->flights, &toynet->now, tick_ms, end_ms, &flight))
         return false;
-    if (flight != NULL) {
+    if (flight != nullptr) {
         deliver(toynet, flight);
         free(flight);
         return true;
@@ -315,12 +315,12 @@ bool toynet_wait(struct toynet_node *node, uint64_t search)
 
 const struct toynet_node *toynet_nearest(const struct dht_toynet *toynet, const struct hash256 *key)
 {
-    const struct toynet_node *nearest = NULL;
+    const struct toynet_node *nearest = nullptr;
     uint64_t least = UINT64_MAX;
     for (size_t i = 0; i < toynet->nodes_count; i++) {
         const struct toynet_node *node = &toynet->nodes[i];
         uint64_t distance = id_distance(id_start_of(&node->identity.id.hash), id_start_of(key));
-        if (node->dht == NULL || distance >= least)
+        if (node->dht == nullptr || distance >= least)
             continue;
         least = distance;
         nearest = node;

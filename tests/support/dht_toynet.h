@@ -19,7 +19,7 @@ struct toynet_node {
     size_t index;
     struct identity identity;
     struct endpoint endpoint;
-    struct dht *dht;          // NULL: stopped, or malicious
+    struct dht *dht;          // nullptr: stopped, or malicious
     bool is_liar;             // answers, but returns only malicious nodes
     struct toynet_node *robs; // a malicious node that presents this node's record as its own
     bool is_deaf;             // behind a NAT: receives only from nodes it has queried

@@ -36,9 +36,9 @@ struct fake_daemon {
     struct fake_http_exchange *longpolls[LONGPOLLS_MAX];
     size_t longpolls_count;
     size_t longpolls_begun;
-    struct fake_http_exchange *wait; // for the next height; NULL if there is none
+    struct fake_http_exchange *wait; // for the next height; nullptr if there is none
     struct net_timer *late_timer;
-    struct fake_http_exchange *late_exchange; // waits for late_answer; NULL if there is none
+    struct fake_http_exchange *late_exchange; // waits for late_answer; nullptr if there is none
     struct buffer late_answer;
     struct method_count calls[FAKE_METHODS];
     size_t requests_count;
@@ -58,7 +58,7 @@ static const struct fake_block *find_block(const struct fake_daemon *daemon,
         if (hash_equal(&daemon->blocks[i - 1].id, id))
             return &daemon->blocks[i - 1];
     }
-    return NULL;
+    return nullptr;
 }
 
 // Grows both lists. The chain cannot be longer than all blocks plus the one below them.
@@ -69,7 +69,7 @@ static void make_room(struct fake_daemon *daemon)
     daemon->blocks_capacity = 2 * daemon->blocks_capacity + 64;
     daemon->blocks = realloc(daemon->blocks, daemon->blocks_capacity * sizeof(daemon->blocks[0]));
     daemon->chain = realloc(daemon->chain, daemon->blocks_capacity * sizeof(size_t));
-    assert(daemon->blocks != NULL && daemon->chain != NULL);
+    assert(daemon->blocks != nullptr && daemon->chain != nullptr);
 }
 
 static void append_header(struct fake_daemon *daemon, const uint8_t bytes[HEADER_SIZE])
@@ -139,7 +139,7 @@ static void answer_info(struct reply *reply)
 {
     struct fake_daemon *daemon = reply->daemon;
     struct hash256 tip = fake_daemon_tip(daemon);
-    const char *chain = daemon->settings.chain != NULL ? daemon->settings.chain : "regtest";
+    const char *chain = daemon->settings.chain != nullptr ? daemon->settings.chain : "regtest";
     char text[65];
     hash_to_display(&tip, text);
     json_begin_object(reply->writer, "result");
@@ -171,7 +171,7 @@ static void answer_hash(struct reply *reply)
     int64_t height = -1;
     char text[65];
     json_to_i64(json_first(reply->params), &height);
-    if (height > reply->daemon->height && reply->daemon->settings.claimed_id != NULL) {
+    if (height > reply->daemon->height && reply->daemon->settings.claimed_id != nullptr) {
         json_write_text(reply->writer, "result", reply->daemon->settings.claimed_id);
         return;
     }
@@ -181,7 +181,7 @@ static void answer_hash(struct reply *reply)
     }
     hash_to_display(&block_at(reply->daemon, height)->id, text);
     const char *first = reply->daemon->settings.first_block;
-    json_write_text(reply->writer, "result", height == 0 && first != NULL ? first : text);
+    json_write_text(reply->writer, "result", height == 0 && first != nullptr ? first : text);
 }
 
 static void answer_header(struct reply *reply)
@@ -192,8 +192,8 @@ static void answer_header(struct reply *reply)
     json_to_text(json_first(reply->params), text, sizeof(text));
     json_to_bool(json_next(json_first(reply->params)), &is_verbose);
     const struct fake_block *block =
-        hash_from_display(&id, text) ? find_block(reply->daemon, &id) : NULL;
-    if (block == NULL) {
+        hash_from_display(&id, text) ? find_block(reply->daemon, &id) : nullptr;
+    if (block == nullptr) {
         write_error(reply->writer, -5, "Block not found");
     } else if (is_verbose) {
         json_begin_object(reply->writer, "result");
@@ -217,10 +217,10 @@ static void write_template_fields(struct fake_daemon *daemon, const struct fake_
     hash_to_display(&prev->id, text);
     json_write_u64(writer, "version", 0x20000000);
     json_begin_array(writer, "rules");
-    json_write_text(writer, NULL, "csv");
-    json_write_text(writer, NULL, "!segwit");
-    if (daemon->settings.rule != NULL)
-        json_write_text(writer, NULL, daemon->settings.rule);
+    json_write_text(writer, nullptr, "csv");
+    json_write_text(writer, nullptr, "!segwit");
+    if (daemon->settings.rule != nullptr)
+        json_write_text(writer, nullptr, daemon->settings.rule);
     json_end_array(writer);
     json_write_text(writer, "previousblockhash", text);
     json_begin_array(writer, "transactions");
@@ -260,7 +260,7 @@ static void answer_submit(struct reply *reply)
     free(daemon->submitted);
     daemon->submitted = strndup(text.at, text.size);
     const char *result = daemon->settings.submit_result;
-    if (result == NULL || strcmp(result, "null") == 0) {
+    if (result == nullptr || strcmp(result, "null") == 0) {
         json_write_null(reply->writer, "result");
         if (daemon->settings.submit_extends && text.size >= 2 * HEADER_SIZE &&
             hex_decode(text.at, 2 * HEADER_SIZE, header, HEADER_SIZE))
@@ -306,7 +306,7 @@ static void write_reply(struct fake_daemon *daemon, struct json_value call,
     struct reply reply = {.daemon = daemon, .writer = writer, .params = json_get(call, "params")};
     uint64_t id = 0;
     size_t method = method_index(call);
-    json_begin_object(writer, NULL);
+    json_begin_object(writer, nullptr);
     if (method == FAKE_METHODS || (method == 6 && settings->has_no_wait))
         write_error(writer, -32601, "Method not found");
     else if (settings->error_code != 0 && strcmp(settings->error_method, methods[method].name) == 0)
@@ -334,8 +334,8 @@ static void on_late(void *context, struct now)
 {
     struct fake_daemon *daemon = context;
     struct fake_http_exchange *exchange = daemon->late_exchange;
-    daemon->late_exchange = NULL;
-    if (exchange != NULL)
+    daemon->late_exchange = nullptr;
+    if (exchange != nullptr)
         fake_http_answer(exchange, 200, (const char *)daemon->late_answer.data,
                          daemon->late_answer.size);
 }
@@ -367,11 +367,11 @@ static void answer_batch(struct fake_daemon *daemon, struct fake_http_exchange *
     struct buffer out = buffer_init(ANSWER_MAX);
     struct json_writer writer = json_writer_init(&out);
     if (daemon->settings.batch == BATCH_REFUSED || daemon->settings.batch == BATCH_RESETS) {
-        json_begin_object(&writer, NULL);
+        json_begin_object(&writer, nullptr);
         write_error(&writer, -32600, "Batches are not supported");
         json_end_object(&writer);
     } else {
-        json_begin_array(&writer, NULL);
+        json_begin_array(&writer, nullptr);
         struct json_value call = json_first(batch);
         for (; json_exists(call) && left > 0; call = json_next(call), left--)
             write_reply(daemon, call, &writer);
@@ -402,8 +402,8 @@ static void tip_changed(struct fake_daemon *daemon)
 {
     struct fake_http_exchange *wait = daemon->wait;
     daemon->template_number++;
-    daemon->wait = NULL;
-    if (wait != NULL)
+    daemon->wait = nullptr;
+    if (wait != nullptr)
         answer_held(daemon, wait, "waitforblockheight");
     while (daemon->longpolls_count > 0 && !daemon->settings.template_is_stuck) {
         daemon->calls[4].count--; // it was already counted on arrival
@@ -436,7 +436,7 @@ static bool meets_fault(const struct fake_daemon *daemon, struct json_value call
 {
     const struct fake_daemon_settings *settings = &daemon->settings;
     return settings->fault != FAULT_NONE &&
-           (settings->fault_method == NULL ||
+           (settings->fault_method == nullptr ||
             json_text_equals(json_get(call, "method"), settings->fault_method) ||
             json_text_equals(json_get(json_first(call), "method"), settings->fault_method));
 }
@@ -450,7 +450,7 @@ static void handle_call(struct fake_daemon *daemon, struct fake_http_exchange *e
         fake_http_misbehave(exchange, daemon->settings.fault);
         return;
     }
-    if (settings->recorded_method != NULL &&
+    if (settings->recorded_method != nullptr &&
         json_text_equals(json_get(root, "method"), settings->recorded_method)) {
         settings->recorded_calls++;
         fake_http_answer(exchange, settings->recorded_status, settings->recorded_body,
@@ -478,18 +478,19 @@ static void on_request(void *context, struct fake_http_exchange *exchange,
     struct fake_daemon *daemon = context;
     const char *wanted = daemon->settings.authorization;
     daemon->requests_count++;
-    if (wanted != NULL && strcmp(wanted, request->authorization) != 0) {
+    if (wanted != nullptr && strcmp(wanted, request->authorization) != 0) {
         daemon->settings.refused_logins++;
         fake_http_answer(exchange, 401, "", 0);
         return;
     }
     if (daemon->settings.status != 0) {
-        const char *text = daemon->settings.status_text != NULL ? daemon->settings.status_text : "";
+        const char *text =
+            daemon->settings.status_text != nullptr ? daemon->settings.status_text : "";
         fake_http_answer(exchange, daemon->settings.status, text, strlen(text));
         return;
     }
     struct json *json = json_parse(request->body, request->body_size, 100000);
-    assert(json != NULL);
+    assert(json != nullptr);
     handle_call(daemon, exchange, json_root(json));
     json_free(json);
 }
@@ -498,9 +499,9 @@ static void on_vanished(void *context, struct fake_http_exchange *exchange)
 {
     struct fake_daemon *daemon = context;
     if (daemon->late_exchange == exchange)
-        daemon->late_exchange = NULL;
+        daemon->late_exchange = nullptr;
     if (daemon->wait == exchange)
-        daemon->wait = NULL;
+        daemon->wait = nullptr;
     for (size_t i = 0; i < daemon->longpolls_count; i++) {
         if (daemon->longpolls[i] == exchange) {
             daemon->longpolls[i] = daemon->longpolls[--daemon->longpolls_count];
@@ -512,7 +513,7 @@ static void on_vanished(void *context, struct fake_http_exchange *exchange)
 struct fake_daemon *fake_daemon_new(struct net_loop *loop, uint16_t port)
 {
     struct fake_daemon *daemon = calloc(1, sizeof(*daemon));
-    assert(daemon != NULL);
+    assert(daemon != nullptr);
     const struct fake_http_options options = {
         .handler = on_request, .vanished = on_vanished, .context = daemon, .port = port};
     daemon->loop = loop;
@@ -528,7 +529,7 @@ struct fake_daemon *fake_daemon_new(struct net_loop *loop, uint16_t port)
 
 void fake_daemon_free(struct fake_daemon *daemon)
 {
-    if (daemon == NULL)
+    if (daemon == nullptr)
         return;
     fake_http_free(daemon->http);
     net_timer_free(daemon->late_timer);
@@ -589,10 +590,10 @@ size_t fake_daemon_longpolls_begun(const struct fake_daemon *daemon)
 
 bool fake_daemon_has_wait(const struct fake_daemon *daemon)
 {
-    return daemon->wait != NULL;
+    return daemon->wait != nullptr;
 }
 
 const char *fake_daemon_submitted(const struct fake_daemon *daemon)
 {
-    return daemon->submitted != NULL ? daemon->submitted : "";
+    return daemon->submitted != nullptr ? daemon->submitted : "";
 }

@@ -25,30 +25,30 @@ enum fake_batch {
 
 struct fake_daemon_settings {
     enum fake_fault fault;
-    const char *fault_method; // only for this method; NULL = all
+    const char *fault_method; // only for this method; nullptr = all
     const char *chain;        // default: "regtest"
     int64_t early_height;     // the block at this height is dated FAKE_EARLY_S too early; 0 = none
     int64_t error_code;       // 0 = none
     const char *error_method; // the method that returns this error
     const char *error_message;
-    const char *rule; // additional rule of the templates; NULL = none
+    const char *rule; // additional rule of the templates; nullptr = none
     bool has_no_longpoll;
     bool longpoll_never_waits;
     bool has_no_wait; // no waitforblockheight, like bcoin and btcd
     enum fake_batch batch;
     bool says_syncing;
-    const char *first_block; // the answer of getblockhash at height 0; NULL = the true one
+    const char *first_block; // the answer of getblockhash at height 0; nullptr = the true one
     int64_t claimed_height;  // "blocks" of getblockchaininfo; 0 = the true height
     int64_t claimed_headers; // its "headers"; 0 = none
-    const char *claimed_id;  // the answer of getblockhash above the true height; NULL = an error
-    const char *warnings;    // of getblockchaininfo; NULL = null
+    const char *claimed_id;  // the answer of getblockhash above the true height; nullptr = an error
+    const char *warnings;    // of getblockchaininfo; nullptr = null
     bool tells_no_chainwork;
     bool template_is_stuck;    // templates keep the tip of the time when this was set
-    const char *authorization; // required value of the header field; NULL = any
+    const char *authorization; // required value of the header field; nullptr = any
     size_t refused_logins;     // requests without that value
     int status;                // HTTP status to return instead of an answer; 0 = none
-    const char *status_text;   // body of that answer; NULL = none
-    const char *submit_result; // JSON; NULL = "null"
+    const char *status_text;   // body of that answer; nullptr = none
+    const char *submit_result; // JSON; nullptr = "null"
     bool submit_extends;       // an accepted block becomes the tip
     int64_t submit_delay_ms;   // delay of the answer to submitblock, like a slow connection
     int64_t template_delay_ms; // delay of getblocktemplate without long-poll

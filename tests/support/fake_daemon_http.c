@@ -46,7 +46,7 @@ static void on_closed(void *context, struct net_connection *, const char *)
 {
     struct fake_http_exchange *exchange = context;
     struct fake_http *http = exchange->http;
-    if (exchange->request_size > 0 && http->options.vanished != NULL && !http->is_freed)
+    if (exchange->request_size > 0 && http->options.vanished != nullptr && !http->is_freed)
         http->options.vanished(http->options.context, exchange);
     struct fake_http_exchange **link = &http->exchanges;
     while (*link != exchange)
@@ -64,7 +64,8 @@ static void header_value(const char *head, const char *name, char *out, size_t c
 {
     size_t name_size = strlen(name);
     out[0] = '\0';
-    for (const char *line = strstr(head, "\r\n"); line != NULL; line = strstr(line + 2, "\r\n")) {
+    for (const char *line = strstr(head, "\r\n"); line != nullptr;
+         line = strstr(line + 2, "\r\n")) {
         if (strncasecmp(line + 2, name, name_size) == 0 && line[2 + name_size] == ':') {
             const char *value = line + 3 + name_size;
             value += strspn(value, " ");
@@ -84,7 +85,7 @@ static void serve(struct fake_http_exchange *exchange)
     char *head = (char *)exchange->in.data;
     exchange->in.size--;
     char *end = strstr(head, "\r\n\r\n");
-    if (end == NULL)
+    if (end == nullptr)
         return;
     char length[24];
     char authorization[512], user_agent[64];
@@ -93,13 +94,13 @@ static void serve(struct fake_http_exchange *exchange)
     header_value(head, "Authorization", authorization, sizeof(authorization));
     header_value(head, "User-Agent", user_agent, sizeof(user_agent));
     snprintf(method, sizeof(method), "%.*s", (int)strcspn(head, " "), head);
-    size_t body_size = (size_t)strtoul(length, NULL, 10);
+    size_t body_size = (size_t)strtoul(length, nullptr, 10);
     size_t head_size = (size_t)(end + 4 - head);
     if (exchange->in.size < head_size + body_size)
         return;
     exchange->request_size = head_size + body_size;
     char *body = strndup(head + head_size, body_size);
-    assert(body != NULL);
+    assert(body != nullptr);
     const struct fake_http_request request = {.method = method,
                                               .authorization = authorization,
                                               .user_agent = user_agent,
@@ -156,7 +157,7 @@ static void on_accepted(void *context, struct net_connection *connection)
 {
     struct fake_http *http = context;
     struct fake_http_exchange *exchange = calloc(1, sizeof(*exchange));
-    assert(exchange != NULL);
+    assert(exchange != nullptr);
     exchange->http = http;
     exchange->connection = connection;
     exchange->in = buffer_init(REQUEST_MAX);
@@ -171,7 +172,7 @@ struct fake_http *fake_http_new(struct net_loop *loop, const struct fake_http_op
     struct error error = {};
     char address[32];
     struct fake_http *http = calloc(1, sizeof(*http));
-    assert(http != NULL);
+    assert(http != nullptr);
     http->loop = loop;
     http->options = *options;
     http->log = log_new_silent();
@@ -182,17 +183,17 @@ struct fake_http *fake_http_new(struct net_loop *loop, const struct fake_http_op
                                               .context = http,
                                               .log = http->log};
     http->listener = net_listener_open(loop, &listen, &error);
-    assert(http->listener != NULL);
+    assert(http->listener != nullptr);
     return http;
 }
 
 void fake_http_free(struct fake_http *http)
 {
-    if (http == NULL)
+    if (http == nullptr)
         return;
     net_listener_close(http->listener);
     http->is_freed = true;
-    for (struct fake_http_exchange *at = http->exchanges; at != NULL; at = at->next)
+    for (struct fake_http_exchange *at = http->exchanges; at != nullptr; at = at->next)
         net_connection_reset(at->connection);
     free_http_if_unused(http);
 }

@@ -38,7 +38,7 @@ struct fake_http_request {
 // Must call fake_http_answer, at once or later.
 typedef void fake_http_handler(void *context, struct fake_http_exchange *exchange,
                                const struct fake_http_request *request);
-// A client disconnected before its answer; the exchange is freed. May be NULL.
+// A client disconnected before its answer; the exchange is freed. May be nullptr.
 typedef void fake_http_vanished(void *context, struct fake_http_exchange *exchange);
 
 struct fake_http_options {

@@ -23,7 +23,7 @@ void flights_add(struct flights *flights, int64_t arrives_ms, void *load)
     if (flights->count == flights->capacity) {
         flights->capacity = flights->capacity == 0 ? 64 : 2 * flights->capacity;
         flights->heap = realloc(flights->heap, flights->capacity * sizeof flights->heap[0]);
-        assert(flights->heap != NULL);
+        assert(flights->heap != nullptr);
     }
     struct flight *heap = flights->heap;
     size_t at = flights->count++;
@@ -70,8 +70,8 @@ bool flights_advance(struct flights *flights, struct now *now, int64_t tick_ms, 
     int64_t flight_ms = flights_next_ms(flights);
     if (tick_ms > end_ms && flight_ms > end_ms)
         return false;
-    *load = flight_ms <= tick_ms ? flights_take(flights) : NULL;
-    simulated_now_advance(now, *load != NULL ? flight_ms : tick_ms);
+    *load = flight_ms <= tick_ms ? flights_take(flights) : nullptr;
+    simulated_now_advance(now, *load != nullptr ? flight_ms : tick_ms);
     return true;
 }
 

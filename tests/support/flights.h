@@ -34,7 +34,7 @@ int64_t flights_next_ms(const struct flights *flights);
 void *flights_take(struct flights *flights);
 void flights_clear(struct flights *flights);
 // Moves the clocks to the next arrival, or to `tick_ms` if that is earlier. Then `*load` is the one
-// that has arrived, or NULL for the tick. False if neither is due by `end_ms`.
+// that has arrived, or nullptr for the tick. False if neither is due by `end_ms`.
 bool flights_advance(struct flights *flights, struct now *now, int64_t tick_ms, int64_t end_ms,
                      void **load);
 

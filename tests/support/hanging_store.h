@@ -44,8 +44,8 @@ static inline enum found hanging_store_get(struct store *store, enum store_table
 static inline enum found hanging_store_each(struct store *store, const struct store_range *range)
 {
     struct hanging_store *hanging = hanging_store_of(store);
-    return hanging_store_is_late(hanging, NULL, 0) ? FOUND_LATER
-                                                   : hanging->responding->each(store, range);
+    return hanging_store_is_late(hanging, nullptr, 0) ? FOUND_LATER
+                                                      : hanging->responding->each(store, range);
 }
 
 static inline enum store_reading hanging_store_reading(const struct store *store)

@@ -21,7 +21,7 @@ struct heap *heap(void)
 // Including the allocator's overhead for each block.
 static int64_t cost_of(void *memory)
 {
-    return memory == NULL ? 0 : (int64_t)malloc_usable_size(memory) + 8;
+    return memory == nullptr ? 0 : (int64_t)malloc_usable_size(memory) + 8;
 }
 
 void *__wrap_malloc(size_t size)
@@ -42,7 +42,7 @@ void *__wrap_realloc(void *memory, size_t size)
 {
     int64_t before = cost_of(memory);
     void *larger = __real_realloc(memory, size);
-    if (larger != NULL)
+    if (larger != nullptr)
         heap()->bytes += cost_of(larger) - before;
     return larger;
 }

@@ -10,14 +10,14 @@ static void publish(void *context, const struct event *event)
 {
     struct idle_node *node = context;
     books_apply(&node->books, event);
-    if (node->metrics != NULL)
+    if (node->metrics != nullptr)
         metrics_apply(node->metrics, event);
 }
 
 void idle_node_open(struct idle_node *node)
 {
     node->loop = net_loop_new();
-    assert(node->loop != NULL);
+    assert(node->loop != nullptr);
     static const struct crashes no_crashes;
     node->core = (struct node_core){.config = node->config,
                                     .crashes = &no_crashes,
@@ -58,7 +58,7 @@ void idle_node_open(struct idle_node *node)
 
 void idle_node_close(struct idle_node *node)
 {
-    node->metrics = NULL;
+    node->metrics = nullptr;
     http_port_close(&node->http_port);
     view_free(node->view);
     mining_close(&node->mining);
@@ -87,7 +87,7 @@ struct document_sources *idle_node_sources(struct idle_node *node)
 enum found report_write(const struct document_sources *sources, struct document_call *call,
                         struct buffer *out)
 {
-    struct document_progress progress = {.state = NULL};
+    struct document_progress progress = {.state = nullptr};
     enum found found;
     do
         found = document_attempt(sources, call, &progress, out);

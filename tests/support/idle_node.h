@@ -24,8 +24,8 @@ struct idle_node {
     struct mining mining;
     struct node_upgrade upgrade;
     struct view *view;
-    struct access *access;   // NULL unless a test sets it
-    struct metrics *metrics; // NULL unless a test sets it; receives the events
+    struct access *access;   // nullptr unless a test sets it
+    struct metrics *metrics; // nullptr unless a test sets it; receives the events
     struct document_sources sources;
     struct node_actions actions;
     struct http_port http_port;

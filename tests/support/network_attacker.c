@@ -64,7 +64,7 @@ static void make_transport(struct net_attacker *attacker)
                                             .events = &events,
                                             .context = attacker};
     attacker->transport = transport_new(&config, toynet->now);
-    assert(attacker->transport != NULL);
+    assert(attacker->transport != nullptr);
 }
 
 struct net_attacker *net_attack(struct net_node *victim, const struct membership *membership,
@@ -72,16 +72,16 @@ struct net_attacker *net_attack(struct net_node *victim, const struct membership
 {
     struct network_toynet *toynet = victim->toynet;
     struct net_attacker *attacker = calloc(1, sizeof *attacker);
-    assert(attacker != NULL && toynet->attackers_count < NET_NODES_MAX);
+    assert(attacker != nullptr && toynet->attackers_count < NET_NODES_MAX);
     size_t index = toynet->attackers_count++;
     toynet->attackers[index] = attacker;
     attacker->toynet = toynet;
     attacker->victim = victim;
-    attacker->membership = membership != NULL ? *membership : toynet->membership;
+    attacker->membership = membership != nullptr ? *membership : toynet->membership;
     attacker->reads = true;
     uint8_t ipv4[4] = {30, (uint8_t)index, 1, 1};
     attacker->endpoint =
-        from != NULL ? *from : (struct endpoint){ip_v4(ipv4), (uint16_t)(50000 + index)};
+        from != nullptr ? *from : (struct endpoint){ip_v4(ipv4), (uint16_t)(50000 + index)};
     simulated_identity(&attacker->identity, &toynet->env);
     make_transport(attacker);
     attacker->stream = network_accepted(victim->network, &attacker->endpoint, toynet->now);
@@ -107,7 +107,7 @@ void net_attacker_say(struct net_attacker *attacker, const struct peer_message *
 void net_attacker_hello(struct net_attacker *attacker, const struct chain_tip *tip)
 {
     struct peer_message hello = {.type = PEER_HELLO, .version = PEER_VERSION};
-    hello.tip = tip != NULL ? *tip : attacker->victim->chain.tip;
+    hello.tip = tip != nullptr ? *tip : attacker->victim->chain.tip;
     net_attacker_say(attacker, &hello);
 }
 

@@ -39,7 +39,7 @@ struct net_pipe {
 struct network_toynet *network_toynet_new(uint64_t seed)
 {
     struct network_toynet *toynet = calloc(1, sizeof *toynet);
-    assert(toynet != NULL);
+    assert(toynet != nullptr);
     toynet->seeded.state = seed;
     toynet->env = seeded_env(&toynet->seeded);
     toynet->membership.puzzle_bits = IDENTITY_PUZZLE_BITS_TEST;
@@ -95,14 +95,14 @@ static void fly(struct network_toynet *toynet, const struct net_flight *head, co
                 size_t size)
 {
     struct net_flight *flight = malloc(sizeof *flight + size);
-    assert(flight != NULL);
+    assert(flight != nullptr);
     *flight = *head;
     flight->size = size;
     if (size > 0)
         memcpy(flight->data, data, size);
-    if (size > 0 && toynet->watch != NULL)
-        toynet->watch(head->from, head->to, head->kind == FLIGHT_BYTES ? &head->pipe : NULL, data,
-                      size);
+    if (size > 0 && toynet->watch != nullptr)
+        toynet->watch(head->from, head->to, head->kind == FLIGHT_BYTES ? &head->pipe : nullptr,
+                      data, size);
     int64_t latency_ms = simulated_latency_ms(head->from, head->to, 5, 55);
     if (head->kind == FLIGHT_CONNECT)
         latency_ms += toynet->nodes[head->from].connect_ms;
@@ -114,7 +114,7 @@ static size_t new_pipe(struct network_toynet *toynet, size_t from, uint32_t stre
     if (toynet->pipes_count == toynet->pipes_capacity) {
         toynet->pipes_capacity = toynet->pipes_capacity == 0 ? 64 : 2 * toynet->pipes_capacity;
         toynet->pipes = realloc(toynet->pipes, toynet->pipes_capacity * sizeof toynet->pipes[0]);
-        assert(toynet->pipes != NULL);
+        assert(toynet->pipes != nullptr);
     }
     toynet->pipes[toynet->pipes_count] = (struct net_pipe){.ends = {{from, stream}, {to, 0}}};
     return toynet->pipes_count++;
@@ -131,7 +131,7 @@ static struct net_pipe *find_pipe(struct network_toynet *toynet, size_t node, ui
                 return &toynet->pipes[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static struct net_attacker *find_attacker(const struct net_node *node, uint32_t stream)
@@ -141,7 +141,7 @@ static struct net_attacker *find_attacker(const struct net_node *node, uint32_t 
         if (attacker->victim == node && attacker->stream == stream && stream != 0)
             return attacker;
     }
-    return NULL;
+    return nullptr;
 }
 
 static void on_send(void *context, const struct endpoint *to, const uint8_t *data, size_t size)
@@ -168,7 +168,7 @@ static void on_connect(void *context, uint32_t stream, const struct endpoint *to
                                 .from = node->index,
                                 .to = node->index,
                                 .pipe = new_pipe(node->toynet, node->index, stream, NET_NODES_MAX)};
-        fly(node->toynet, &flight, NULL, 0);
+        fly(node->toynet, &flight, nullptr, 0);
         return;
     }
     if (index == NET_NODES_MAX)
@@ -180,7 +180,7 @@ static void on_connect(void *context, uint32_t stream, const struct endpoint *to
         flight = (struct net_flight){
             .kind = FLIGHT_CONNECTED, .from = index, .to = node->index, .pipe = flight.pipe};
     }
-    fly(node->toynet, &flight, NULL, 0);
+    fly(node->toynet, &flight, nullptr, 0);
 }
 
 static size_t on_write(void *context, uint32_t stream, const uint8_t *data, size_t size)
@@ -188,7 +188,7 @@ static size_t on_write(void *context, uint32_t stream, const uint8_t *data, size
     struct net_node *node = context;
     unsigned end;
     struct net_attacker *attacker = find_attacker(node, stream);
-    if (attacker != NULL) {
+    if (attacker != nullptr) {
         attacker->bytes_to_us += (unsigned)size;
         if (attacker->reads)
             transport_receive(attacker->transport, data, size, node->toynet->now);
@@ -197,7 +197,7 @@ static size_t on_write(void *context, uint32_t stream, const uint8_t *data, size
         return attacker->unread;
     }
     struct net_pipe *pipe = find_pipe(node->toynet, node->index, stream, &end);
-    assert(pipe != NULL);
+    assert(pipe != nullptr);
     if (node->written_ms == 0)
         node->written_ms = node->toynet->now.mono.ms;
     struct net_flight flight = {.kind = FLIGHT_BYTES,
@@ -214,13 +214,13 @@ static void on_close(void *context, uint32_t stream, bool)
     struct net_node *node = context;
     unsigned end;
     struct net_attacker *attacker = find_attacker(node, stream);
-    if (attacker != NULL) {
+    if (attacker != nullptr) {
         attacker->is_closed = true;
         attacker->stream = 0;
         return;
     }
     struct net_pipe *pipe = find_pipe(node->toynet, node->index, stream, &end);
-    if (pipe == NULL)
+    if (pipe == nullptr)
         return; // there was no node to connect to
     struct net_flight flight = {.kind = FLIGHT_CLOSED,
                                 .from = node->index,
@@ -228,7 +228,7 @@ static void on_close(void *context, uint32_t stream, bool)
                                 .pipe = (size_t)(pipe - node->toynet->pipes)};
     pipe->ends[end].node = NET_NODES_MAX;
     if (flight.to != NET_NODES_MAX)
-        fly(node->toynet, &flight, NULL, 0);
+        fly(node->toynet, &flight, nullptr, 0);
 }
 
 static void on_save(void *context, const uint8_t *data, size_t size)
@@ -236,7 +236,7 @@ static void on_save(void *context, const uint8_t *data, size_t size)
     struct net_node *node = context;
     node->saves++;
     node->saved = realloc(node->saved, size);
-    assert(node->saved != NULL);
+    assert(node->saved != nullptr);
     memcpy(node->saved, data, size);
     node->saved_size = size;
 }
@@ -308,14 +308,14 @@ static void on_block(void *context, const struct hash256 *, const struct chain_b
 static void on_valid(void *context, const struct new_share *share)
 {
     struct net_node *node = context;
-    if (node->network != NULL)
+    if (node->network != nullptr)
         network_share_became_valid(node->network, share);
 }
 
 static void on_moved(void *context)
 {
     struct net_node *node = context;
-    if (node->network != NULL)
+    if (node->network != nullptr)
         network_chain_moved(node->network);
 }
 
@@ -369,14 +369,14 @@ void net_start(struct net_node *node)
 {
     const struct net_node *first = &node->toynet->nodes[0];
     const struct network_seed seed = {first->endpoint, first->identity.dht_key};
-    assert(node->network == NULL);
-    if (node != first && node->config.seeds_count == 0 && node->config.saved == NULL) {
+    assert(node->network == nullptr);
+    if (node != first && node->config.seeds_count == 0 && node->config.saved == nullptr) {
         node->config.seeds = &seed;
         node->config.seeds_count = 1;
     }
     node->network = network_new(&node->toynet->env, &node->config, net_now(node));
-    assert(node->network != NULL);
-    node->config.seeds = NULL;
+    assert(node->network != nullptr);
+    node->config.seeds = nullptr;
     node->config.seeds_count = 0;
 }
 
@@ -405,8 +405,8 @@ void net_break_proxy(struct net_node *node)
         size_t other = toynet->pipes[i].ends[1].node;
         if (toynet->pipes[i].ends[0].node != node->index || other == NET_NODES_MAX)
             continue;
-        fly(toynet, &(struct net_flight){FLIGHT_CLOSED, node->index, other, i, 0}, NULL, 0);
-        fly(toynet, &(struct net_flight){FLIGHT_CLOSED, other, node->index, i, 0}, NULL, 0);
+        fly(toynet, &(struct net_flight){FLIGHT_CLOSED, node->index, other, i, 0}, nullptr, 0);
+        fly(toynet, &(struct net_flight){FLIGHT_CLOSED, other, node->index, i, 0}, nullptr, 0);
     }
 }
 
@@ -414,7 +414,7 @@ void net_kill(struct net_node *node)
 {
     struct network_toynet *toynet = node->toynet;
     network_free(node->network);
-    node->network = NULL;
+    node->network = nullptr;
     node->peers = 0;
     for (size_t i = 0; i < toynet->pipes_count; i++) {
         for (unsigned end = 0; end < 2; end++) {
@@ -427,7 +427,7 @@ void net_kill(struct net_node *node)
                                         .pipe = i};
             pipe->ends[end].node = NET_NODES_MAX;
             if (flight.to != NET_NODES_MAX)
-                fly(toynet, &flight, NULL, 0);
+                fly(toynet, &flight, nullptr, 0);
         }
     }
 }
@@ -459,7 +459,7 @@ static bool meet_own_dial(struct network_toynet *toynet, const struct net_flight
         pipe->ends[1] = own->ends[0];
         pipe->is_punch = false;
         *own = (struct net_pipe){{{NET_NODES_MAX, 0}, {NET_NODES_MAX, 0}}, .is_cut = true};
-        fly(toynet, &answer, NULL, 0);
+        fly(toynet, &answer, nullptr, 0);
         network_connected(node->network, pipe->ends[1].stream, net_now(node));
         return true;
     }
@@ -477,7 +477,7 @@ static void arrive_at_listener(struct network_toynet *toynet, const struct net_f
     if (!toynet->pipes[flight->pipe].is_punch)
         from.port = (uint16_t)(40000 + flight->pipe % 20000);
     toynet->pipes[flight->pipe].is_punch = false;
-    uint32_t stream = node->network == NULL || node->is_closed_in
+    uint32_t stream = node->network == nullptr || node->is_closed_in
                           ? 0
                           : network_accepted(node->network, &from, net_now(node));
     struct net_pipe *pipe = &toynet->pipes[flight->pipe];
@@ -488,7 +488,7 @@ static void arrive_at_listener(struct network_toynet *toynet, const struct net_f
     pipe->ends[1].stream = stream;
     if (stream == 0)
         pipe->ends[1].node = NET_NODES_MAX;
-    fly(toynet, &answer, NULL, 0);
+    fly(toynet, &answer, nullptr, 0);
 }
 
 static void arrive_at_stream(struct network_toynet *toynet, const struct net_flight *flight)
@@ -497,7 +497,7 @@ static void arrive_at_stream(struct network_toynet *toynet, const struct net_fli
     struct net_node *node = &toynet->nodes[flight->to];
     unsigned end = pipe->ends[0].node == flight->to ? 0 : 1;
     uint32_t stream = pipe->ends[end].stream;
-    if (pipe->ends[end].node != flight->to || node->network == NULL)
+    if (pipe->ends[end].node != flight->to || node->network == nullptr)
         return;
     if (flight->kind == FLIGHT_CONNECTED) {
         network_connected(node->network, stream, net_now(node));
@@ -530,17 +530,17 @@ static void arrive(struct network_toynet *toynet, const struct net_flight *fligh
         arrive_at_listener(toynet, flight);
     else if (is_stream)
         arrive_at_stream(toynet, flight);
-    else if (node->network != NULL && (!node->has_filter || (node->sent_to >> flight->from & 1)))
+    else if (node->network != nullptr && (!node->has_filter || (node->sent_to >> flight->from & 1)))
         network_datagram(node->network, &from->endpoint, flight->data, flight->size, net_now(node));
 }
 
 static struct net_node *next_node(struct network_toynet *toynet)
 {
-    struct net_node *next = NULL;
+    struct net_node *next = nullptr;
     int64_t first = INT64_MAX;
     for (size_t i = 0; i < toynet->nodes_count; i++) {
         struct net_node *node = &toynet->nodes[i];
-        if (node->network == NULL || network_next_deadline(node->network).ms >= first)
+        if (node->network == nullptr || network_next_deadline(node->network).ms >= first)
             continue;
         first = network_next_deadline(node->network).ms;
         next = node;
@@ -552,11 +552,11 @@ static struct net_node *next_node(struct network_toynet *toynet)
 static bool step(struct network_toynet *toynet, int64_t end_ms)
 {
     struct net_node *node = next_node(toynet);
-    int64_t tick_ms = node == NULL ? INT64_MAX : network_next_deadline(node->network).ms;
+    int64_t tick_ms = node == nullptr ? INT64_MAX : network_next_deadline(node->network).ms;
     void *flight;
     if (!flights_advance(&toynet->flights, &toynet->now, tick_ms, end_ms, &flight))
         return false;
-    if (flight != NULL) {
+    if (flight != nullptr) {
         arrive(toynet, flight);
         free(flight);
         return true;

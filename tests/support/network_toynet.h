@@ -27,7 +27,7 @@ struct net_node {
     struct membership membership;
     struct plain_chain chain;
     struct endpoint endpoint;
-    struct network *network;      // NULL: stopped
+    struct network *network;      // nullptr: stopped
     struct network_config config; // for the next start; filled in by net_add
     bool is_said_open;            // dial-backs to it are reported as successful
     bool is_closed_in;            // behind a router: refuses inbound connections
@@ -93,7 +93,8 @@ struct network_toynet {
     size_t attackers_count;
     uint64_t trace; // hash of everything delivered
     void *context;  // for callbacks of the test
-    // If set, called with all data sent; `pipe` is the number of a stream, or NULL for datagrams.
+    // If set, called with all data sent; `pipe` is the number of a stream, or nullptr for
+    // datagrams.
     void (*watch)(size_t from, size_t to, const size_t *pipe, const void *data, size_t size);
 };
 

@@ -54,20 +54,20 @@ static size_t place_of(const struct plain_chain *chain, const struct hash256 *id
 static struct plain_share *find(const struct plain_chain *chain, const struct hash256 *id)
 {
     uint16_t place = chain->places[place_of(chain, id)];
-    return place == 0 ? NULL : &chain->shares[place - 1];
+    return place == 0 ? nullptr : &chain->shares[place - 1];
 }
 
 bool plain_chain_has(const struct plain_chain *chain, const struct hash256 *id)
 {
     const struct plain_share *share = find(chain, id);
-    return share != NULL && !share->waits;
+    return share != nullptr && !share->waits;
 }
 
 static bool has_link(void *context, const struct hash256 *id)
 {
     const struct plain_chain *chain = context;
     const struct plain_share *share = find(chain, id);
-    return hash_equal(id, &chain->pool_id) || (share != NULL && share->is_link && !share->waits);
+    return hash_equal(id, &chain->pool_id) || (share != nullptr && share->is_link && !share->waits);
 }
 
 static bool has_share(void *context, const struct hash256 *id)
@@ -92,7 +92,7 @@ static enum found share_bytes(void *context, const struct hash256 *id, struct bu
     if (((const struct plain_chain *)context)->is_late)
         return FOUND_LATER;
     const struct plain_share *share = find(context, id);
-    if (share == NULL || share->waits)
+    if (share == nullptr || share->waits)
         return FOUND_NO;
     write_bytes(out, share->bytes, PLAIN_SHARE_SIZE);
     return FOUND_YES;
@@ -101,7 +101,7 @@ static enum found share_bytes(void *context, const struct hash256 *id, struct bu
 static enum found body_bytes(void *context, const struct hash256 *id, struct buffer *out)
 {
     const struct plain_share *share = find(context, id);
-    if (share == NULL || share->waits || !share->is_link)
+    if (share == nullptr || share->waits || !share->is_link)
         return FOUND_NO;
     write_bytes(out, empty_body, sizeof empty_body);
     return FOUND_YES;
@@ -118,17 +118,17 @@ static void become_valid(struct plain_chain *chain, struct plain_share *share)
     const struct new_share told = {.id = share->id,
                                    .bytes = share->bytes,
                                    .size = PLAIN_SHARE_SIZE,
-                                   .body = share->is_link ? empty_body : NULL,
+                                   .body = share->is_link ? empty_body : nullptr,
                                    .body_size = share->is_link ? sizeof empty_body : 0,
                                    .is_own = share->source == 0};
     share->waits = false;
-    if (chain->became_valid != NULL)
+    if (chain->became_valid != nullptr)
         chain->became_valid(chain->context, &told);
     if (!share->is_link || share->height <= chain->tip.height)
         return;
     chain->tip = (struct chain_tip){
         .id = share->id, .height = share->height, .work = u256_from_u64(share->height)};
-    if (chain->moved != NULL)
+    if (chain->moved != nullptr)
         chain->moved(chain->context);
 }
 
@@ -137,20 +137,20 @@ static bool is_connected(struct plain_chain *chain, const struct plain_share *sh
     return !share->is_link || has_link(chain, &share->previous);
 }
 
-// Returns the first share whose parent has arrived, or NULL.
+// Returns the first share whose parent has arrived, or nullptr.
 static struct plain_share *next_connected(struct plain_chain *chain)
 {
     for (size_t i = 0; i < chain->count; i++) {
         if (chain->shares[i].waits && is_connected(chain, &chain->shares[i]))
             return &chain->shares[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 static enum verdict add(struct plain_chain *chain, const struct plain_share *share)
 {
     const struct plain_share *known = find(chain, &share->id);
-    if (known != NULL)
+    if (known != nullptr)
         return known->waits ? VERDICT_UNKNOWN : VERDICT_VALID;
     assert(chain->count < PLAIN_SHARES_MAX);
     struct plain_share *kept = &chain->shares[chain->count++];
@@ -159,7 +159,7 @@ static enum verdict add(struct plain_chain *chain, const struct plain_share *sha
     kept->waits = true;
     if (!is_connected(chain, kept))
         return VERDICT_UNKNOWN;
-    for (; kept != NULL; kept = next_connected(chain))
+    for (; kept != nullptr; kept = next_connected(chain))
         become_valid(chain, kept);
     return VERDICT_VALID;
 }
@@ -190,14 +190,14 @@ static enum chain_copy check_block(void *context, const struct hash256 *id,
                                    const struct chain_block *block)
 {
     const struct plain_share *share = find(context, id);
-    bool is_block = share != NULL && block->size >= CHAIN_HEADER_SIZE &&
+    bool is_block = share != nullptr && block->size >= CHAIN_HEADER_SIZE &&
                     memcmp(block->data, share->bytes + 1, CHAIN_HEADER_SIZE) == 0;
     return is_block ? CHAIN_COPY_FINAL : CHAIN_COPY_WRONG;
 }
 
 static enum found awaits_block(void *context, const struct hash256 *id, enum coin)
 {
-    return found_if(find(context, id) != NULL);
+    return found_if(find(context, id) != nullptr);
 }
 
 static void forget_source(void *context, uint32_t source)
@@ -236,7 +236,7 @@ static size_t header_locator(void *context, struct hash256 *ids)
 static const struct plain_share *at_height(const struct plain_chain *chain, uint32_t height)
 {
     const struct plain_share *share = find(chain, &chain->tip.id);
-    while (share != NULL && share->height > height)
+    while (share != nullptr && share->height > height)
         share = find(chain, &share->previous);
     return share;
 }
@@ -247,7 +247,7 @@ static uint32_t common_height(const struct plain_chain *chain, const struct hash
 {
     for (size_t i = 0; i < count; i++) {
         const struct plain_share *share = find(chain, &locator[i]);
-        if (share != NULL && !share->waits && at_height(chain, share->height) == share)
+        if (share != nullptr && !share->waits && at_height(chain, share->height) == share)
             return share->height;
     }
     return 0;
@@ -275,15 +275,15 @@ static struct chain_proof *proof_new(void *context, const struct hash256 *from)
     const struct plain_chain *chain = context;
     const struct plain_share *share = find(chain, from);
     if (!has_link(context, from))
-        return NULL;
+        return nullptr;
     struct chain_proof *proof = calloc(1, sizeof *proof);
-    assert(proof != NULL);
+    assert(proof != nullptr);
     proof->chain = chain;
-    proof->from_height = share == NULL ? 0 : share->height;
+    proof->from_height = share == nullptr ? 0 : share->height;
     proof->state.tip = (struct chain_tip){
         .id = *from, .height = proof->from_height, .work = u256_from_u64(proof->from_height)};
     proof->ids = calloc(PLAIN_SHARES_MAX, sizeof proof->ids[0]);
-    assert(proof->ids != NULL);
+    assert(proof->ids != nullptr);
     return proof;
 }
 
@@ -304,7 +304,7 @@ static enum chain_proof_result proof_step(struct chain_proof *proof, const uint8
 
 static void proof_free(struct chain_proof *proof)
 {
-    if (proof == NULL)
+    if (proof == nullptr)
         return;
     free(proof->ids);
     free(proof);
@@ -339,7 +339,7 @@ static size_t lacking(void *context, enum missing_kind kind, struct hash256 *ids
     size_t count = 0;
     for (size_t i = 0; i < chain->count && kind == MISSING_SHARE && count < count_max; i++) {
         const struct plain_share *share = &chain->shares[i];
-        if (!share->waits || find(chain, &share->previous) != NULL)
+        if (!share->waits || find(chain, &share->previous) != nullptr)
             continue;
         ids[count] = share->previous;
         sources[count++] = share->source;
@@ -353,7 +353,7 @@ void plain_chain_init(struct plain_chain *chain, const struct hash256 *pool_id)
     chain->pool_id = *pool_id;
     chain->tip.id = *pool_id;
     chain->shares = calloc(PLAIN_SHARES_MAX, sizeof chain->shares[0]);
-    assert(chain->shares != NULL);
+    assert(chain->shares != nullptr);
     chain->table = (struct network_chain){
         .context = chain,
         .tip = get_tip,
@@ -386,5 +386,5 @@ void plain_chain_init(struct plain_chain *chain, const struct hash256 *pool_id)
 void plain_chain_clear(struct plain_chain *chain)
 {
     free(chain->shares);
-    chain->shares = NULL;
+    chain->shares = nullptr;
 }

@@ -137,11 +137,11 @@ struct mint *maker_mint(struct sharechain *chain, const struct maker_spec *spec)
     struct mint_spec mint_spec = {.prev = spec->prev, .now = spec->now, .aux_work = spec->aux_work};
     mint_spec.lead_s = spec->lead_s;
     mint_spec.coinbase_value = spec->coinbase_value;
-    if (spec->coinbase_value == 0 && prev != NULL)
+    if (spec->coinbase_value == 0 && prev != nullptr)
         mint_spec.coinbase_value =
             chain_subsidy(sharechain_pool(chain)->chain, prev->pace, prev->height + 1);
     struct mint *mint;
-    return sharechain_mint(chain, &mint_spec, &mint) == MINT_OK ? mint : NULL;
+    return sharechain_mint(chain, &mint_spec, &mint) == MINT_OK ? mint : nullptr;
 }
 
 void maker_encode(const struct mint *mint, const struct share *share, struct made_share *made)
@@ -153,7 +153,7 @@ void maker_encode(const struct mint *mint, const struct share *share, struct mad
     made->size = bytes.size;
     made->body_size = mint->body_size;
     made->body = malloc(mint->body_size);
-    assert(made->body != NULL);
+    assert(made->body != nullptr);
     memcpy(made->body, mint->body, mint->body_size);
 }
 
@@ -171,7 +171,7 @@ bool maker_share_of(const struct mint *mint, const struct maker_spec *spec, stru
 bool maker_share(struct sharechain *chain, const struct maker_spec *spec, struct made_share *made)
 {
     struct mint *mint = maker_mint(chain, spec);
-    if (mint == NULL)
+    if (mint == nullptr)
         return false;
     bool is_found = maker_share_of(mint, spec, made);
     mint_release(mint);
@@ -181,7 +181,7 @@ bool maker_share(struct sharechain *chain, const struct maker_spec *spec, struct
 void made_share_clear(struct made_share *made)
 {
     free(made->body);
-    made->body = NULL;
+    made->body = nullptr;
 }
 
 enum verdict maker_add(struct sharechain *chain, const struct made_share *made, uint32_t source)

@@ -40,7 +40,7 @@ struct maker_spec {
     uint64_t coinbase_value;         // 0: the subsidy
     size_t branch_count;             // hashes in the merkle branch
     bool is_early;                   // the extranonce stands in the scriptSig
-    const struct aux_work *aux_work; // NULL: none is known
+    const struct aux_work *aux_work; // nullptr: none is known
     bool is_no_block;                // its hash must not meet the target of a block
     uint8_t grain_shift;             // only for maker_fill
 };
@@ -57,7 +57,7 @@ struct made_share {
 // Mints on the current chain and hashes until it finds a share of the requested kind. False if
 // there is no mint or no share was found.
 bool maker_share(struct sharechain *chain, const struct maker_spec *spec, struct made_share *made);
-// maker_share in two steps, for many shares of one mint. maker_mint returns NULL if there is no
+// maker_share in two steps, for many shares of one mint. maker_mint returns nullptr if there is no
 // mint; free its result with mint_release.
 struct mint *maker_mint(struct sharechain *chain, const struct maker_spec *spec);
 bool maker_share_of(const struct mint *mint, const struct maker_spec *spec,

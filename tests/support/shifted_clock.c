@@ -33,7 +33,7 @@ struct clock_shift {
     time_t seconds;
     int speed; // 0 or 1: that of the real clocks
     int64_t speed_since_ns;
-    const volatile int64_t *skipped_s; // NULL without the file
+    const volatile int64_t *skipped_s; // nullptr without the file
     int (*read_real)(clockid_t clock, struct timespec *now);
 };
 
@@ -46,22 +46,22 @@ static struct clock_shift *shift(void)
 static long number_of(const char *variable)
 {
     const char *text = getenv(variable);
-    return text != NULL ? strtol(text, NULL, 10) : 0;
+    return text != nullptr ? strtol(text, nullptr, 10) : 0;
 }
 
 static const volatile int64_t *map_skip(const char *path)
 {
-    int file = path != NULL ? open(path, O_RDONLY | O_CLOEXEC) : -1;
+    int file = path != nullptr ? open(path, O_RDONLY | O_CLOEXEC) : -1;
     if (file < 0)
-        return NULL;
-    void *mapped = mmap(NULL, sizeof(int64_t), PROT_READ, MAP_SHARED, file, 0);
+        return nullptr;
+    void *mapped = mmap(nullptr, sizeof(int64_t), PROT_READ, MAP_SHARED, file, 0);
     close(file);
-    return mapped != MAP_FAILED ? mapped : NULL;
+    return mapped != MAP_FAILED ? mapped : nullptr;
 }
 
 static time_t skipped(void)
 {
-    return shift()->skipped_s != NULL ? *shift()->skipped_s : 0;
+    return shift()->skipped_s != nullptr ? *shift()->skipped_s : 0;
 }
 
 __attribute__((constructor)) static void load_shift(void)
@@ -105,8 +105,8 @@ static struct timespec slowed_down(const struct timespec *until)
 static int read_shifted(clockid_t clock, struct timespec *now)
 {
     // Allocators read a clock before any constructor runs, and dlsym may allocate.
-    int status = shift()->read_real != NULL ? shift()->read_real(clock, now)
-                                            : (int)syscall(SYS_clock_gettime, clock, now);
+    int status = shift()->read_real != nullptr ? shift()->read_real(clock, now)
+                                               : (int)syscall(SYS_clock_gettime, clock, now);
     bool is_wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
     if (status == 0 && (is_wall || clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE)) {
         *now = sped_up(now);
@@ -141,7 +141,7 @@ int gettimeofday(struct timeval *out, void *zone)
     struct timespec now;
     int status = read_shifted(CLOCK_REALTIME, &now);
     TIMESPEC_TO_TIMEVAL(out, &now);
-    if (zone != NULL)
+    if (zone != nullptr)
         memset(zone, 0, sizeof(struct timezone));
     return status;
 }
@@ -150,7 +150,7 @@ time_t time(time_t *out)
 {
     struct timespec now;
     read_shifted(CLOCK_REALTIME, &now);
-    if (out != NULL)
+    if (out != nullptr)
         *out = now.tv_sec;
     return now.tv_sec;
 }
@@ -176,7 +176,7 @@ int epoll_pwait(int poller, struct epoll_event *events, int events_max, int time
 
 int epoll_wait(int poller, struct epoll_event *events, int events_max, int timeout_ms)
 {
-    return epoll_pwait(poller, events, events_max, timeout_ms, NULL);
+    return epoll_pwait(poller, events, events_max, timeout_ms, nullptr);
 }
 
 int pthread_mutex_timedlock(pthread_mutex_t *mutex, const struct timespec *until)

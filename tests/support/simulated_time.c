@@ -58,23 +58,23 @@ static bool is_asleep(const char *thread)
     char stat[256] = "";
     snprintf(path, sizeof(path), "/proc/self/task/%.20s/stat", thread);
     FILE *file = fopen(path, "re");
-    if (file == NULL)
+    if (file == nullptr)
         return true; // it has ended
     size_t size = fread(stat, 1, sizeof(stat) - 1, file);
     stat[size] = 0;
     fclose(file);
     const char *name_end = strrchr(stat, ')');
-    return name_end == NULL || name_end[2] == 'S';
+    return name_end == nullptr || name_end[2] == 'S';
 }
 
 static bool others_are_asleep(void)
 {
     DIR *threads = opendir("/proc/self/task");
     bool are_asleep = true;
-    const struct dirent *thread = NULL;
-    while (are_asleep && (thread = readdir(threads)) != NULL) {
+    const struct dirent *thread = nullptr;
+    while (are_asleep && (thread = readdir(threads)) != nullptr) {
         bool is_other =
-            thread->d_name[0] != '.' && strtol(thread->d_name, NULL, 10) != syscall(SYS_gettid);
+            thread->d_name[0] != '.' && strtol(thread->d_name, nullptr, 10) != syscall(SYS_gettid);
         are_asleep = !is_other || is_asleep(thread->d_name);
     }
     closedir(threads);
@@ -113,6 +113,6 @@ int epoll_pwait(int file, struct epoll_event *events, int events_max, int timeou
 
 int epoll_wait(int file, struct epoll_event *events, int events_max, int timeout_ms)
 {
-    return epoll_pwait(file, events, events_max, timeout_ms, NULL);
+    return epoll_pwait(file, events, events_max, timeout_ms, nullptr);
 }
 // NOLINTEND(readability-inconsistent-declaration-parameter-name)

@@ -37,7 +37,7 @@ static enum found memory_get(struct store *store, enum store_table table, const 
 {
     const struct store_entry *entry =
         sorted_map_find(memory_of(store)->tables[table], key, key_size);
-    if (entry == NULL)
+    if (entry == nullptr)
         return FOUND_NO;
     write_bytes(out, store_entry_value(entry), entry->value_size);
     return FOUND_YES;
@@ -50,7 +50,7 @@ static enum found memory_each(struct store *store, const struct store_range *ran
         sorted_map_seek(memory->tables[range->table], range->from, range->from_size);
     bool goes_on = true;
     memory->walks++;
-    for (; node != NULL && goes_on; node = sorted_node_next(node)) {
+    for (; node != nullptr && goes_on; node = sorted_node_next(node)) {
         const struct store_entry *entry = sorted_node_item(node);
         goes_on = range->visitor(range->context, entry->bytes, entry->key_size,
                                  store_entry_value(entry), entry->value_size);
@@ -68,8 +68,8 @@ static bool memory_close(struct store *store, struct error *)
 {
     struct store_memory *memory = memory_of(store);
     for (size_t i = 0; i < STORE_TABLES_COUNT; i++) {
-        const struct sorted_node *node = sorted_map_seek(memory->tables[i], NULL, 0);
-        for (; node != NULL; node = sorted_node_next(node))
+        const struct sorted_node *node = sorted_map_seek(memory->tables[i], nullptr, 0);
+        for (; node != nullptr; node = sorted_node_next(node))
             free(sorted_node_item(node));
         sorted_map_free(memory->tables[i]);
     }

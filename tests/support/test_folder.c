@@ -11,10 +11,10 @@
 static struct test_folder make_in(const char *parent)
 {
     struct test_folder folder;
-    if (parent == NULL || strlen(parent) + sizeof(NAME) > sizeof(folder.path))
+    if (parent == nullptr || strlen(parent) + sizeof(NAME) > sizeof(folder.path))
         parent = "/tmp";
     snprintf(folder.path, sizeof(folder.path), "%s" NAME, parent);
-    if (mkdtemp(folder.path) == NULL) {
+    if (mkdtemp(folder.path) == nullptr) {
         perror(folder.path);
         abort();
     }

@@ -34,7 +34,7 @@ size_t test_log_count(const struct test_log *lines, const char *part)
     size_t count = 0;
     for (const char *line = lines->text; *line != '\0';) {
         const char *next = strchr(line, '\n') + 1;
-        count += memmem(line, (size_t)(next - line), part, strlen(part)) != NULL ? 1 : 0;
+        count += memmem(line, (size_t)(next - line), part, strlen(part)) != nullptr ? 1 : 0;
         line = next;
     }
     return count;

@@ -40,7 +40,7 @@ struct net_loop *test_loop_new(int64_t limit_ms)
 void test_loop_free(struct net_loop *loop)
 {
     net_timer_free(*limit());
-    *limit() = NULL;
+    *limit() = nullptr;
     net_loop_free(loop);
 }
 
@@ -84,7 +84,7 @@ bool test_loop_run_until(struct net_loop *loop, test_condition *condition, void 
     struct wait wait = {.loop = loop, .condition = condition, .context = context};
     net_loop_each_turn(loop, check_condition, &wait);
     test_loop_run_for(loop, ms);
-    net_loop_each_turn(loop, NULL, NULL);
+    net_loop_each_turn(loop, nullptr, nullptr);
     return wait.is_met;
 }
 
@@ -92,7 +92,7 @@ size_t test_loop_connections(struct net_loop *loop, const struct net_listener *l
 {
     size_t count = 0;
     const struct net_connection *connection = LIST_FIRST(&loop->connections);
-    for (; connection != NULL; connection = LIST_NEXT(connection, list_entry))
+    for (; connection != nullptr; connection = LIST_NEXT(connection, list_entry))
         count += connection->listener == listener;
     return count;
 }

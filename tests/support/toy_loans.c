@@ -83,7 +83,7 @@ static enum found headers_after(void *context, const struct hash256 *wanted,
 {
     const struct toy_party *party = party_of(context);
     uint8_t header[CHAIN_HEADER_SIZE];
-    uint32_t last = wanted == NULL ? party->height : height_of(party, wanted);
+    uint32_t last = wanted == nullptr ? party->height : height_of(party, wanted);
     if (party->hides_headers || last == TOY_HEADERS_MAX)
         return FOUND_NO;
     if (!mono_is_due(party->answers_at, net_now(party->node)))

@@ -42,15 +42,15 @@ static int run_entries(size_t end, const char *title, void *state)
     for (size_t at = 0; at < end;) {
         struct CMUnitTest group = {}, tests[TESTS_MAX];
         size_t n = 0;
-        if (entries[at]->cases->test_func == NULL)
+        if (entries[at]->cases->test_func == nullptr)
             group = *entries[at++]->cases;
-        for (; at < end && entries[at]->cases->test_func != NULL; at++) {
+        for (; at < end && entries[at]->cases->test_func != nullptr; at++) {
             for (size_t i = 0; i < entries[at]->count; i++, n++) {
                 assert(n < TESTS_MAX);
                 tests[n] = entries[at]->cases[i];
                 // cmocka would silently replace the state of the case with that of the group.
-                assert(tests[n].initial_state == NULL || group.setup_func == NULL);
-                if (tests[n].initial_state == NULL)
+                assert(tests[n].initial_state == nullptr || group.setup_func == nullptr);
+                if (tests[n].initial_state == nullptr)
                     tests[n].initial_state = state;
             }
         }
@@ -70,11 +70,11 @@ int unit_run_file(const char *path)
     size_t kept = 0;
     for (size_t i = 0; i < entries_count(); i++) {
         const char *found = strstr(entries[i]->file, path);
-        if (found != NULL && strcmp(found, path) == 0)
+        if (found != nullptr && strcmp(found, path) == 0)
             entries[kept++] = entries[i];
     }
     if (kept > 0)
-        return run_entries(kept, "tests", NULL);
+        return run_entries(kept, "tests", nullptr);
     print_error("this program has no test of %s\n", path);
     return EXIT_FAILURE;
 }

@@ -8,9 +8,9 @@
 // Defines a test. With a fixture, `*state` is what set_up has stored there:
 //     UNIT_TEST(empty_text_is_refused) { ... }
 //     UNIT_TEST(new_book_is_empty, set_up, tear_down) { struct book *book = *state; ... }
-#define UNIT_TEST(...) UNIT_TEST_PADDED(__VA_ARGS__, NULL, NULL, NULL)
+#define UNIT_TEST(...) UNIT_TEST_PADDED(__VA_ARGS__, nullptr, nullptr, nullptr)
 #define UNIT_TEST_PADDED(name, set_up, tear_down, ...)                                             \
-    UNIT_CASES(name, {#name, name, set_up, tear_down, NULL})
+    UNIT_CASES(name, {#name, name, set_up, tear_down, nullptr})
 
 // Defines a test that runs once for each further argument, an initialiser of a struct CMUnitTest.
 #define UNIT_CASES(name, ...)                                                                      \

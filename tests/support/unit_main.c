@@ -4,5 +4,5 @@
 
 int main(int argc, char **argv)
 {
-    return argc > 1 ? unit_run_file(argv[1]) : unit_run("tests", NULL);
+    return argc > 1 ? unit_run_file(argv[1]) : unit_run("tests", nullptr);
 }

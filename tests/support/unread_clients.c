@@ -36,14 +36,15 @@ struct typed {
 #define FIELD(name) offsetof(struct typed, name)
 
 static const struct option options[] = {
-    {"stratum", OPTION_COUNT, FIELD(stratum), 1, 65535, "3333", NULL, "PORT", "Stratum port"},
-    {"user", OPTION_TEXT, FIELD(user), 0, 0, "", NULL, "ADDRESS", "user name of the miners"},
-    {"http", OPTION_COUNT, FIELD(http), 1, 65535, "8080", NULL, "PORT",
+    {"stratum", OPTION_COUNT, FIELD(stratum), 1, 65535, "3333", nullptr, "PORT", "Stratum port"},
+    {"user", OPTION_TEXT, FIELD(user), 0, 0, "", nullptr, "ADDRESS", "user name of the miners"},
+    {"http", OPTION_COUNT, FIELD(http), 1, 65535, "8080", nullptr, "PORT",
      "port of the dashboard, for documents and for event streams"},
-    {"control", OPTION_TEXT, FIELD(control), 0, 0, "control.sock", NULL, "PATH", "control socket"},
-    {"clients", OPTION_COUNT, FIELD(clients), 1, 1000, "200", NULL, "N",
+    {"control", OPTION_TEXT, FIELD(control), 0, 0, "control.sock", nullptr, "PATH",
+     "control socket"},
+    {"clients", OPTION_COUNT, FIELD(clients), 1, 1000, "200", nullptr, "N",
      "clients on each interface"},
-    {"seconds", OPTION_NUMBER, FIELD(seconds), 0, 300, "300", NULL, "N", "run time"},
+    {"seconds", OPTION_NUMBER, FIELD(seconds), 0, 300, "300", nullptr, "N", "run time"},
 };
 
 static const struct option_set option_set = {
@@ -204,7 +205,7 @@ int main(int argc, char **argv)
     for (int64_t now_ns = clock_mono_ns(); now_ns < end_ns; now_ns = clock_mono_ns()) {
         take_turn(&crowd);
         int64_t left_ms = (now_ns + TURN_NS - clock_mono_ns()) / 1000000;
-        poll(NULL, 0, left_ms > 0 ? (int)left_ms : 0);
+        poll(nullptr, 0, left_ms > 0 ? (int)left_ms : 0);
     }
     printf("{\"opened\":%" PRIu64 ",\"ended\":%" PRIu64 "}\n", crowd.opened, crowd.ended);
     scatter(&crowd);

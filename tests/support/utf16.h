@@ -15,7 +15,7 @@ static inline bool utf16_write_file(const char *path, const char *text, enum utf
 {
     bool is_big = form == UTF16_BIG || form == UTF16_BIG_UNMARKED;
     FILE *file = fopen(path, "wb");
-    if (file == NULL)
+    if (file == nullptr)
         return false;
     if (utf16_has_mark(form))
         fputs(is_big ? "\xfe\xff" : "\xff\xfe", file);

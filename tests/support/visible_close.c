@@ -22,7 +22,7 @@ static system_call *find_real(void)
 {
     static _Atomic(void *) known;
     void *symbol = atomic_load_explicit(&known, memory_order_relaxed);
-    if (symbol == NULL) {
+    if (symbol == nullptr) {
         symbol = dlsym(RTLD_NEXT, "syscall");
         atomic_store_explicit(&known, symbol, memory_order_relaxed);
     }

@@ -9,7 +9,7 @@ static inline void work_days_add(struct work_days *days, const struct stratum_ch
                                  struct now now)
 {
     work_days_see_time(days, now);
-    work_days_add_at(days, NULL, share, now);
+    work_days_add_at(days, nullptr, share, now);
 }
 
 #endif

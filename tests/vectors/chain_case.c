@@ -52,7 +52,7 @@ static bool read_objects(struct chain_run *run)
     if (count == 0 || count > OBJECTS_MAX)
         return false;
     run->objects = calloc(count, sizeof(struct object));
-    if (run->objects == NULL)
+    if (run->objects == nullptr)
         return false;
     for (struct json_value value = json_first(list); json_exists(value); value = json_next(value)) {
         if (!read_object(run, value, &run->objects[run->objects_count]))
@@ -80,7 +80,7 @@ static void feed(struct chain_run *run, const struct object *object)
     struct share_arrival arrival = {
         .bytes = object->bytes.data,
         .size = object->bytes.size,
-        .body = object->has_body ? body : NULL,
+        .body = object->has_body ? body : nullptr,
         .body_size = object->body.size,
         .source = SHARECHAIN_OWN, // objects of this source may all wait
     };
@@ -145,10 +145,10 @@ static void check_objects(const struct chain_run *run, struct json_value order,
     struct json_value index = json_first(order);
     for (struct json_value value = json_first(expect); json_exists(value);
          value = json_next(value), i++) {
-        struct object *object = i < run->objects_count ? &run->objects[i] : NULL;
+        struct object *object = i < run->objects_count ? &run->objects[i] : nullptr;
         if (follows_order && !object_at(run, index, &object))
             return;
-        if (object == NULL) {
+        if (object == nullptr) {
             vector_malformed(run->c, "expect.objects", "more than there are objects");
             return;
         }
@@ -251,7 +251,7 @@ static void check_aux(const struct chain_run *run, const struct hash256 *id,
         return;
     vector_check_u64(run->c, expect, "flags",
                      (share.has_witness ? 1u : 0u) | (share.is_early ? 2u : 0u));
-    if (run->pool.aux_chain == NULL)
+    if (run->pool.aux_chain == nullptr)
         return;
     check_credits(run, id, COIN_AUX, json_get(expect, "aux_credits"));
     check_payout(run, id, COIN_AUX, expect);
@@ -318,7 +318,7 @@ static void check_state(const struct chain_run *run, struct json_value expect)
 // The cases have no node policy. With a daemon at the anchor header, all work is recent.
 static void open_chain(struct chain_run *run)
 {
-    run->chain = sharechain_new(run->c->env, &run->pool, run->store, NULL);
+    run->chain = sharechain_new(run->c->env, &run->pool, run->store, nullptr);
     sharechain_set_daemon_tip(run->chain, header_chain_anchor(sharechain_headers(run->chain)));
 }
 
@@ -382,7 +382,7 @@ enum case_outcome vector_chain_case(const struct vector_case *c)
         else
             vector_malformed(c, "objects", "not a list of headers, shares and bodies");
     }
-    for (size_t i = 0; run.objects != NULL && i < run.objects_count + 1; i++) {
+    for (size_t i = 0; run.objects != nullptr && i < run.objects_count + 1; i++) {
         if (i >= json_size(json_get(c->inputs, "objects")))
             break;
         buffer_clear(&run.objects[i].bytes);

@@ -150,8 +150,8 @@ enum case_outcome vector_coin_line_case(const struct vector_case *c)
     struct line line;
     if (!read_line(c, &line))
         return CASE_FAILED;
-    line.headers = header_chain_new(c->env, &line.pool, NULL);
-    if (line.headers == NULL)
+    line.headers = header_chain_new(c->env, &line.pool, nullptr);
+    if (line.headers == nullptr)
         return CASE_FAILED;
     line.last = header_chain_anchor(line.headers);
     bool is_whole = true;

@@ -38,9 +38,9 @@ static bool room_for_outputs(const struct vector_case *c, struct parts *parts, u
 {
     if (count <= COINBASE_OUTPUTS_MAX)
         parts->outputs = calloc((size_t)count + 1, sizeof(parts->outputs[0]));
-    if (parts->outputs == NULL)
+    if (parts->outputs == nullptr)
         vector_malformed(c, "outputs", "too many");
-    return parts->outputs != NULL;
+    return parts->outputs != nullptr;
 }
 
 static bool read_recipe(const struct vector_case *c, struct json_value recipe, struct parts *parts)
@@ -141,10 +141,10 @@ static void write_coinbase(const struct parts *parts, const struct share_info *i
         .height = parts->height,
         .aux = parts->aux_size > 0 ? parts->aux
                : info->has_aux     ? info->aux
-                                   : NULL,
+                                   : nullptr,
         .outputs = parts->outputs,
         .outputs_count = parts->outputs_count,
-        .witness_commitment = parts->has_witness ? &parts->witness_commitment : NULL,
+        .witness_commitment = parts->has_witness ? &parts->witness_commitment : nullptr,
     };
     struct coinbase_end end = {&hash, parts->extranonce, parts->height};
     struct buffer bytes = buffer_init(coinbase_prefix_size_max(parts->outputs_count));
@@ -235,7 +235,7 @@ enum case_outcome vector_parent_case(const struct vector_case *c)
     struct share_info info;
     struct pool pool = {.version = 2, .chain = chain_params_by_name("litecoin")};
     if (read_parts(c, c->inputs, &parts)) {
-        pool.aux_chain = parts.aux_size > 0 ? aux_chain_row(0) : NULL;
+        pool.aux_chain = parts.aux_size > 0 ? aux_chain_row(0) : nullptr;
         bool has_pool = json_exists(json_get(c->inputs, "pool"));
         if ((!has_pool || vector_read_form(c, &pool)) && vector_read_info(c, &pool, &info))
             check_coinbase(c, &parts, &info);

@@ -42,7 +42,7 @@ static bool read_set(const struct vector_case *c, struct header_set *set)
     set->count = json_size(list);
     set->bytes = calloc(set->count + 1, HEADER_SIZE);
     set->is_missing = calloc(set->count + 1, sizeof(bool));
-    if (set->bytes == NULL || set->is_missing == NULL)
+    if (set->bytes == nullptr || set->is_missing == nullptr)
         return false;
     struct json_value value = json_first(list);
     for (size_t i = 0; i < set->count; i++, value = json_next(value)) {
@@ -88,7 +88,7 @@ static void check_headers(const struct vector_case *c, const struct header_set *
         vector_check_text(c, e, "verdict", verdict_text(header_chain_verdict(chain, &id)));
         if (!json_exists(json_get(e, "verdict")))
             vector_malformed(c, "verdict", "none is expected");
-        if (node != NULL)
+        if (node != nullptr)
             check_good(c, e, node);
         else if (json_exists(json_get(e, "height")))
             vector_malformed(c, "height", "the header is not good");
@@ -99,8 +99,8 @@ static void check_headers(const struct vector_case *c, const struct header_set *
 static void run_order(const struct vector_case *c, const struct header_set *set,
                       struct json_value order, size_t order_number)
 {
-    struct header_chain *chain = header_chain_new(c->env, &set->pool, NULL);
-    if (chain == NULL) {
+    struct header_chain *chain = header_chain_new(c->env, &set->pool, nullptr);
+    if (chain == nullptr) {
         vector_malformed(c, "orders", "out of memory");
         return;
     }
@@ -109,7 +109,7 @@ static void run_order(const struct vector_case *c, const struct header_set *set,
         if (!vector_value_u64(v, &i) || i >= set->count)
             vector_malformed(c, "orders", "no such header");
         else if (!set->is_missing[i])
-            header_chain_add(chain, set->bytes[i], NULL);
+            header_chain_add(chain, set->bytes[i], nullptr);
     }
     check_headers(c, set, chain, order_number);
     header_chain_free(chain);
@@ -117,7 +117,7 @@ static void run_order(const struct vector_case *c, const struct header_set *set,
 
 enum case_outcome vector_headers_case(const struct vector_case *c)
 {
-    struct header_set set = {.bytes = NULL};
+    struct header_set set = {.bytes = nullptr};
     size_t order_number = 0;
     if (read_set(c, &set)) {
         struct json_value orders = json_get(c->inputs, "orders");

@@ -45,7 +45,7 @@ static bool read_all(FILE *file, struct buffer *text)
 static void run_file(struct run *run, const char *path)
 {
     FILE *file = fopen(path, "rb");
-    if (file == NULL) {
+    if (file == nullptr) {
         fail_path(run, path, strerror(errno));
         return;
     }
@@ -67,7 +67,7 @@ static int by_name(const FTSENT **a, const FTSENT **b)
 static bool is_wanted(const FTSENT *entry)
 {
     const char *dot = strrchr(entry->fts_name, '.');
-    return entry->fts_level == FTS_ROOTLEVEL || (dot != NULL && strcmp(dot, ".json") == 0);
+    return entry->fts_level == FTS_ROOTLEVEL || (dot != nullptr && strcmp(dot, ".json") == 0);
 }
 
 static void run_entry(struct run *run, const FTSENT *entry)
@@ -94,12 +94,12 @@ static void run_entry(struct run *run, const FTSENT *entry)
 static void run_paths(struct run *run, char *const *paths)
 {
     FTS *walk = fts_open(paths, FTS_LOGICAL | FTS_NOCHDIR, by_name);
-    if (walk == NULL) {
+    if (walk == nullptr) {
         fail_path(run, paths[0], strerror(errno));
         return;
     }
     FTSENT *entry;
-    while ((entry = fts_read(walk)) != NULL)
+    while ((entry = fts_read(walk)) != nullptr)
         run_entry(run, entry);
     fts_close(walk);
 }
@@ -112,7 +112,7 @@ int main(int argc, char **argv)
         return 2;
     }
     struct log *log = log_new_silent();
-    if (log == NULL)
+    if (log == nullptr)
         return 2;
     struct run run = {.random_state = 1};
     run.env = (struct env){.random = random_of_run, .context = &run, .log = log};

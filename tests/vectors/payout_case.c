@@ -20,9 +20,9 @@ static bool room_for_weights(const struct vector_case *c, struct window *window,
 {
     if (count <= PAYEES_MAX)
         window->weights = calloc((size_t)count + 1, sizeof(window->weights[0]));
-    if (window->weights == NULL)
+    if (window->weights == nullptr)
         vector_malformed(c, "weights", "too many");
-    return window->weights != NULL;
+    return window->weights != nullptr;
 }
 
 // Reads a list of "script:weight". `name` is weights or, in version 2, credits.
@@ -59,7 +59,7 @@ static struct u256 hash_weight(const struct u256 *base, const char *salt, uint64
     snprintf(text, sizeof(text), "w%s%" PRIu64, salt, i);
     struct hash256 hash = sha256_once(text, strlen(text));
     struct reader reader = reader_init(hash.bytes, 8);
-    struct u256 product = u256_multiply_u64(base, read_u64(&reader), NULL);
+    struct u256 product = u256_multiply_u64(base, read_u64(&reader), nullptr);
     struct u256 one = u256_from_u64(1);
     product = u256_shift_right(&product, 64);
     return u256_add(&product, &one);
@@ -78,11 +78,11 @@ static struct u256 recipe_weight(enum recipe_kind kind, const struct u256 *base,
     case GIANTS:
         return i < 5 ? u256_divide_u64(base, i + 1) : u256_from_u64(1 + i % 7);
     case LINEAR:
-        return u256_multiply_u64(base, i + 1, NULL);
+        return u256_multiply_u64(base, i + 1, nullptr);
     case HALVING:
         return u256_shift_right(base, (unsigned)(i % 64));
     case STEPS:
-        return u256_multiply_u64(base, 1 + i / 10, NULL);
+        return u256_multiply_u64(base, 1 + i / 10, nullptr);
     case HASH:
         return hash_weight(base, salt, i);
     case RECIPE_KINDS_COUNT:
@@ -193,7 +193,7 @@ static void run_split(const struct vector_case *c, const struct window *window)
     if (!read_spec(c, &spec, &value))
         return;
     struct payout_plan *plan = payout_plan_new(&spec, window->weights, window->count);
-    if (plan == NULL) {
+    if (plan == nullptr) {
         vector_malformed(c, "weights", "out of memory");
         return;
     }
@@ -201,12 +201,12 @@ static void run_split(const struct vector_case *c, const struct window *window)
     size_t count = payout_plan_count(plan);
     struct coinbase_output *outputs = calloc(count, sizeof(*outputs));
     vector_check_text(c, c->expect, "branch", branch_text(branch));
-    if (outputs != NULL &&
+    if (outputs != nullptr &&
         (branch != PAYOUT_EMPTY || vector_read_script(c, c->inputs, "own_script", &own_script))) {
         payout_plan_outputs(plan, value, &own_script, outputs);
         check_outputs(c, outputs, count, value);
     }
-    if (outputs == NULL)
+    if (outputs == nullptr)
         vector_malformed(c, "outputs", "out of memory");
     free(outputs);
     payout_plan_release(plan);
@@ -252,7 +252,7 @@ static void check_sum(const struct vector_case *c, const struct window *window)
 
 static const char *aux_branch_text(const struct payout_plan *plan, const struct script *own_script)
 {
-    if (plan != NULL && payout_plan_branch(plan) != PAYOUT_EMPTY)
+    if (plan != nullptr && payout_plan_branch(plan) != PAYOUT_EMPTY)
         return branch_text(payout_plan_branch(plan));
     return own_script->size > 0 ? "own" : "6a";
 }
@@ -269,14 +269,14 @@ static void run_aux_split(const struct vector_case *c, const struct window *wind
         !vector_read_any_script(c, c->inputs, "own_aux_script", &own_script))
         return;
     struct payout_spec spec = payout_spec_of(&pool, &prev, COIN_AUX);
-    struct payout_plan *plan = NULL;
+    struct payout_plan *plan = nullptr;
     bool is_detached = false;
     if (!json_to_bool(json_get(c->inputs, "detached"), &is_detached))
         vector_malformed(c, "detached", "neither true nor false");
     if (!is_detached)
         plan = payout_plan_new(&spec, window->weights, window->count);
     struct coinbase_output *outputs = calloc(spec.outputs_max, sizeof(*outputs));
-    if (outputs == NULL) {
+    if (outputs == nullptr) {
         vector_malformed(c, "outputs", "out of memory");
     } else {
         size_t count = payout_aux_outputs(plan, value, &own_script, outputs);

@@ -77,8 +77,8 @@ enum case_outcome vector_pool_text_case(const struct vector_case *c)
     struct pool_error error;
     struct json_value text = json_get(c->inputs, "text");
     struct text_span raw = json_raw(text); // never shorter than the text without its escapes
-    char *copy = json_is_text(text) ? malloc(raw.size + 1) : NULL;
-    if (copy == NULL || !json_to_text(text, copy, raw.size + 1)) {
+    char *copy = json_is_text(text) ? malloc(raw.size + 1) : nullptr;
+    if (copy == nullptr || !json_to_text(text, copy, raw.size + 1)) {
         vector_malformed(c, "text", "no text, or out of memory");
         free(copy);
         return CASE_FAILED;

@@ -9,24 +9,24 @@
 // Identifies the kind of a case by its `kind`, if it has one, and its fields. File names do not
 // matter.
 struct kind_row {
-    const char *kind; // NULL: the case has no `kind`
+    const char *kind; // nullptr: the case has no `kind`
     const char *fields[3];
     vector_runner *runner;
 };
 
 static const struct kind_row kind_rows[] = {
-    {NULL, {"op"}, vector_compact_case},
-    {NULL, {"a_link_bits", "a_time", "b_time"}, vector_retarget_case},
-    {NULL, {"link_bits", "grains_per_link", "grain_shift"}, vector_grain_case},
-    {NULL, {"headers", "orders", "anchor_header"}, vector_headers_case},
-    {NULL, {"share_info", "extranonce", "height"}, vector_coinbase_case},
-    {NULL, {"K", "R", "R0"}, vector_payout_case},
-    {NULL, {"pool", "objects", "orders"}, vector_chain_case},
-    {NULL, {"chain", "text"}, vector_address_case},
+    {nullptr, {"op"}, vector_compact_case},
+    {nullptr, {"a_link_bits", "a_time", "b_time"}, vector_retarget_case},
+    {nullptr, {"link_bits", "grains_per_link", "grain_shift"}, vector_grain_case},
+    {nullptr, {"headers", "orders", "anchor_header"}, vector_headers_case},
+    {nullptr, {"share_info", "extranonce", "height"}, vector_coinbase_case},
+    {nullptr, {"K", "R", "R0"}, vector_payout_case},
+    {nullptr, {"pool", "objects", "orders"}, vector_chain_case},
+    {nullptr, {"chain", "text"}, vector_address_case},
     {"retarget", {"scaled_bits"}, vector_coin_retarget_case},
     {"subsidy", {"height"}, vector_subsidy_case},
     {"headers", {"anchor_bits", "n"}, vector_coin_line_case},
-    {NULL, {"aux_value", "detached", "own_aux_script"}, vector_aux_payout_case},
+    {nullptr, {"aux_value", "detached", "own_aux_script"}, vector_aux_payout_case},
     {"parent", {"share_info", "extranonce", "flags"}, vector_parent_case},
     {"aux", {"aux_work"}, vector_aux_case},
     {"aux_block", {"aux_header", "aux_coinbase"}, vector_aux_block_case},
@@ -44,24 +44,24 @@ static const struct kind_row kind_rows[] = {
 static bool fits(const struct kind_row *row, struct json_value inputs)
 {
     struct json_value kind = json_get(inputs, "kind");
-    if (row->kind == NULL ? json_exists(kind) : !json_text_equals(kind, row->kind))
+    if (row->kind == nullptr ? json_exists(kind) : !json_text_equals(kind, row->kind))
         return false;
-    for (size_t i = 0; i < 3 && row->fields[i] != NULL; i++) {
+    for (size_t i = 0; i < 3 && row->fields[i] != nullptr; i++) {
         if (!json_exists(json_get(inputs, row->fields[i])))
             return false;
     }
     return true;
 }
 
-// The only matching kind, or NULL.
+// The only matching kind, or nullptr.
 static vector_runner *runner_of(struct json_value inputs)
 {
-    vector_runner *runner = NULL;
+    vector_runner *runner = nullptr;
     for (size_t i = 0; i < sizeof(kind_rows) / sizeof(kind_rows[0]); i++) {
         if (!fits(&kind_rows[i], inputs))
             continue;
-        if (runner != NULL)
-            return NULL;
+        if (runner != nullptr)
+            return nullptr;
         runner = kind_rows[i].runner;
     }
     return runner;
@@ -84,7 +84,7 @@ static enum case_outcome run_case(const struct vector_case *c)
     if (!json_is_present(c->expect))
         vector_malformed(c, "expect", "the case expects nothing");
     vector_runner *runner = runner_of(c->inputs);
-    if (runner == NULL) {
+    if (runner == nullptr) {
         vector_malformed(c, "case", "unknown kind of case");
         return CASE_FAILED;
     }
@@ -101,7 +101,7 @@ void vector_run_text(const char *file, const char *text, size_t size, const stru
 {
     struct json *json = json_parse(text, size, TOKENS_MAX);
     struct json_value root = json_root(json);
-    if (json == NULL || !json_is_array(root)) {
+    if (json == nullptr || !json_is_array(root)) {
         printf("FAILED %s: it is no JSON array of cases\n", file);
         totals->failed++;
         json_free(json);

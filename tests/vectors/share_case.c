@@ -129,7 +129,7 @@ static void check_body(const struct vector_case *c, const struct buffer *bytes,
     vector_check_hash(c, c->expect, "body_root", &root);
     check_grains(c, body);
     struct hash256 *ids = calloc(body->count + 1, sizeof(*ids));
-    if (ids == NULL)
+    if (ids == nullptr)
         return;
     for (size_t i = 0; i < body->count; i++)
         ids[i] = body_id_at(body, i);

@@ -86,7 +86,7 @@ static bool add_headers(const struct vector_case *c, struct header_chain *header
             vector_malformed(c, "headers", "not 80 bytes");
             return false;
         }
-        header_chain_add(headers, bytes, NULL);
+        header_chain_add(headers, bytes, nullptr);
     }
     return true;
 }
@@ -142,7 +142,7 @@ static void follow(const struct vector_case *c, const struct pool *pool,
                    struct header_chain *headers, struct pow_memory *memory)
 {
     struct skeleton_walk walk;
-    struct trail trail = {.links = NULL};
+    struct trail trail = {.links = nullptr};
     bool has_cut = json_exists(json_get(c->inputs, "cut"));
     if (!add_headers(c, headers))
         return;
@@ -168,9 +168,9 @@ enum case_outcome vector_skeleton_follow_case(const struct vector_case *c)
     struct pool pool;
     if (!vector_read_pool(c, &pool))
         return CASE_FAILED;
-    struct header_chain *headers = header_chain_new(c->env, &pool, NULL);
+    struct header_chain *headers = header_chain_new(c->env, &pool, nullptr);
     struct pow_memory *memory = pow_memory_new(pool.chain->pow);
-    if (headers != NULL && memory != NULL)
+    if (headers != nullptr && memory != nullptr)
         follow(c, &pool, headers, memory);
     else
         vector_malformed(c, "case", "out of memory");

@@ -255,12 +255,12 @@ bool vector_read_branch(const struct vector_case *c, struct json_value object, c
 bool vector_read_chain(const struct vector_case *c, const struct chain_params **params)
 {
     char name[64];
-    *params = NULL;
+    *params = nullptr;
     if (json_to_text(json_get(c->inputs, "chain"), name, sizeof(name)))
         *params = chain_params_by_name(name);
-    if (*params == NULL)
+    if (*params == nullptr)
         vector_malformed(c, "chain", "there is no such chain");
-    return *params != NULL;
+    return *params != nullptr;
 }
 
 // Sets the given keys of the case's pool.
@@ -292,7 +292,7 @@ bool vector_read_form(const struct vector_case *c, struct pool *out)
     if (!read_pool_keys(c, pool, out))
         return false;
     // All chains of the earlier versions have the same forms.
-    if (out->chain == NULL)
+    if (out->chain == nullptr)
         out->chain = chain_params_by_name("bitcoin");
     return true;
 }
@@ -322,7 +322,7 @@ static void check_form(const struct vector_case *c, struct json_value object, co
     if (text.size == strlen(got) && strncasecmp(text.at, got, text.size) == 0)
         return;
     char *shown = strndup(text.at, text.size);
-    vector_mismatch(c, name, got, shown != NULL ? shown : "(out of memory)");
+    vector_mismatch(c, name, got, shown != nullptr ? shown : "(out of memory)");
     free(shown);
 }
 
@@ -330,7 +330,7 @@ void vector_check_hex(const struct vector_case *c, struct json_value object, con
                       const void *got, size_t size)
 {
     char *text = calloc(size + 1, 2);
-    if (text == NULL) {
+    if (text == nullptr) {
         vector_malformed(c, name, "out of memory");
         return;
     }

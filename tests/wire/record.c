@@ -26,7 +26,7 @@
 static void print_hex(const void *data, size_t size)
 {
     char *text = malloc(2 * size + 1);
-    if (text == NULL)
+    if (text == nullptr)
         abort();
     hex_encode(data, size, text);
     printf(" %s", text);
@@ -46,7 +46,7 @@ static void draw(void *context, void *out, size_t size)
 
 static void watch(size_t from, size_t to, const size_t *pipe, const void *data, size_t size)
 {
-    if (pipe == NULL)
+    if (pipe == nullptr)
         printf("datagram %zu %zu", from, to);
     else
         printf("stream %zu %zu %zu", *pipe, from, to);

@@ -16,7 +16,7 @@ struct client {
 
 struct request {
     struct world *world;
-    struct visit *visit; // NULL: abandoned
+    struct visit *visit; // nullptr: abandoned
 };
 
 struct stream {
@@ -46,7 +46,7 @@ struct client *client_with_role(struct shoal *shoal, const char *role)
 
 void client_set_field(struct client *client, enum http_field field, const char *value)
 {
-    client->fields[field] = value == NULL ? NULL : world_text(client->world, "%s", value);
+    client->fields[field] = value == nullptr ? nullptr : world_text(client->world, "%s", value);
 }
 
 void client_set_token(struct client *client, const char *token)
@@ -66,7 +66,7 @@ static struct request *send_request(struct client *client, struct visit_options 
     options->url =
         world_text(client->world, "%s%s%s", client->origin, path[0] == '/' ? "" : "/api/v1/", path);
     for (size_t i = 0; i < HTTP_FIELDS_COUNT; i++) {
-        if (client->fields[i] != NULL)
+        if (client->fields[i] != nullptr)
             options->fields[i] = client->fields[i];
     }
     struct request *request = memory_new(1, sizeof(*request));
@@ -110,7 +110,7 @@ struct answer client_send(struct client *client, enum http_method method, const 
                           const char *body)
 {
     struct visit_options options = {.method = method};
-    if (body != NULL) {
+    if (body != nullptr) {
         char *json = memory_new(strlen(body) + 1, 1);
         world_at_end(client->world, free, json);
         for (size_t i = 0; body[i] != '\0'; i++)
@@ -131,7 +131,7 @@ struct answer client_post_bytes(struct client *client, const char *path, const v
 
 struct answer client_get(struct client *client, const char *path)
 {
-    return client_send(client, HTTP_GET, path, NULL);
+    return client_send(client, HTTP_GET, path, nullptr);
 }
 
 struct request *client_begin_get(struct client *client, const char *path)
@@ -153,7 +153,7 @@ struct answer request_answer(struct request *request)
 void request_abandon(struct request *request)
 {
     visit_free(request->visit);
-    request->visit = NULL;
+    request->visit = nullptr;
 }
 
 struct answer client_post(struct client *client, const char *path, const char *body)
@@ -165,7 +165,7 @@ struct answer client_sign_in(struct client *client, const char *name, const char
                              const char *code)
 {
     struct world *world = client->world;
-    const char *more = code == NULL ? "" : world_text(world, ",'code':'%s'", code);
+    const char *more = code == nullptr ? "" : world_text(world, ",'code':'%s'", code);
     struct answer answer =
         client_post(client, "session",
                     world_text(world, "{'name':'%s','password':'%s'%s}", name, password, more));
@@ -199,8 +199,8 @@ double client_metric(struct client *client, const char *series)
 {
     const char *begin = world_text(client->world, "\n%s ", series);
     const char *line = strstr(get_or_fail(client, "/metrics").text, begin);
-    if (line != NULL)
-        return strtod(line + strlen(begin), NULL);
+    if (line != nullptr)
+        return strtod(line + strlen(begin), nullptr);
     fail_msg("/metrics has no series %s", series);
     return 0;
 }
@@ -230,10 +230,10 @@ const char *stream_text(struct stream *stream)
 struct json_value stream_events(struct stream *stream, const char *kind)
 {
     const char *begin =
-        kind == NULL ? "\ndata: " : world_text(stream->world, "event: %s\ndata: ", kind);
+        kind == nullptr ? "\ndata: " : world_text(stream->world, "event: %s\ndata: ", kind);
     struct buffer array = buffer_init(TEXT_MAX);
     write_text(&array, "[");
-    for (const char *at = stream_text(stream); (at = strstr(at, begin)) != NULL;) {
+    for (const char *at = stream_text(stream); (at = strstr(at, begin)) != nullptr;) {
         at += strlen(begin);
         write_text(&array, array.size > 1 ? "," : "");
         write_bytes(&array, at, strcspn(at, "\n"));

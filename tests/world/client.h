@@ -25,15 +25,15 @@ struct answer {
 struct client *client_new(struct shoal *shoal, const char *host);
 // A program with a new token of this role: "viewer", "operator" or "admin". Costs no password hash.
 struct client *client_with_role(struct shoal *shoal, const char *role);
-// Sends this header field from now on; NULL removes it.
+// Sends this header field from now on; nullptr removes it.
 void client_set_field(struct client *client, enum http_field field, const char *value);
 void client_set_token(struct client *client, const char *token);
-// Keeps the cookie and the CSRF text of the session. `code` may be NULL. Checking a password takes
-// about 0.1 s of real time.
+// Keeps the cookie and the CSRF text of the session. `code` may be nullptr. Checking a password
+// takes about 0.1 s of real time.
 struct answer client_sign_in(struct client *client, const char *name, const char *password,
                              const char *code);
 
-// `body` is JSON, or NULL for none. It may have ' in place of ".
+// `body` is JSON, or nullptr for none. It may have ' in place of ".
 struct answer client_send(struct client *client, enum http_method method, const char *path,
                           const char *body);
 struct answer client_post_bytes(struct client *client, const char *path, const void *body,
@@ -56,7 +56,7 @@ double client_metric(struct client *client, const char *series);
 struct stream *client_stream(struct client *client, const char *path);
 bool stream_is_open(struct stream *stream);
 const char *stream_text(struct stream *stream); // as received so far
-// The data of the events so far, as an array. `kind` selects them by name; NULL: all.
+// The data of the events so far, as an array. `kind` selects them by name; nullptr: all.
 struct json_value stream_events(struct stream *stream, const char *kind);
 
 #endif

@@ -21,7 +21,7 @@ static struct redirection redirect(int number, const char *content)
     struct redirection redirection = {number, dup(number)};
     int file = memfd_create("command", 0);
     assert_int_equal(pwrite(file, content, strlen(content), 0), strlen(content));
-    fflush(NULL);
+    fflush(nullptr);
     dup2(file, number);
     close(file);
     return redirection;
@@ -30,7 +30,7 @@ static struct redirection redirect(int number, const char *content)
 // Returns the content of the file.
 static const char *restore(struct world *world, struct redirection redirection)
 {
-    fflush(NULL);
+    fflush(nullptr);
     size_t size = (size_t)lseek(redirection.number, 0, SEEK_END);
     char *text = memory_new(size + 1, 1);
     world_at_end(world, free, text);
@@ -48,7 +48,7 @@ static struct command_output run(struct shoal *shoal, const char *format, va_lis
     const char *words[WORDS_MAX];
     int count = 0;
     assert_in_range(vsnprintf(line, sizeof(line), format, arguments), 1, sizeof(line) - 1);
-    while (remainder != NULL && remainder[0] != '<' && count < WORDS_MAX - 2)
+    while (remainder != nullptr && remainder[0] != '<' && count < WORDS_MAX - 2)
         words[count++] = strsep(&remainder, " ");
     if (strcmp(words[0], "pool") != 0) { // which has no data directory
         words[count++] = "--data";
@@ -57,8 +57,8 @@ static struct command_output run(struct shoal *shoal, const char *format, va_lis
     const struct command *command = command_find(command_table, words[0]);
     assert_non_null(command);
 
-    struct redirection in =
-        redirect(STDIN_FILENO, remainder == NULL ? "" : world_text(world, "%s\n", remainder + 1));
+    struct redirection in = redirect(
+        STDIN_FILENO, remainder == nullptr ? "" : world_text(world, "%s\n", remainder + 1));
     struct redirection out = redirect(STDOUT_FILENO, ""), error = redirect(STDERR_FILENO, "");
     struct command_output output = {
         .status = command_line_run(command_table, command, count - 1, words + 1)};

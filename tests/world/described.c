@@ -19,7 +19,7 @@ static struct json_value resolve(const struct description *api, struct json_valu
 {
     char path[128];
     assert_true(json_to_text(reference, path, sizeof(path)));
-    for (char *slash; (slash = strchr(path, '/')) != NULL;)
+    for (char *slash; (slash = strchr(path, '/')) != nullptr;)
         *slash = '.';
     struct json_value schema = value_at(api->root, path + strlen("#."));
     if (!json_is_object(schema))
@@ -64,7 +64,7 @@ static bool matches(struct json_value pattern, struct json_value value)
 {
     regex_t regex;
     assert_int_equal(regcomp(&regex, text_at(pattern, ""), REG_EXTENDED | REG_NOSUB), 0);
-    bool is_match = regexec(&regex, text_at(value, ""), 0, NULL, 0) == 0;
+    bool is_match = regexec(&regex, text_at(value, ""), 0, nullptr, 0) == 0;
     regfree(&regex);
     return is_match;
 }
@@ -83,7 +83,7 @@ static bool is_exactly_one(const struct description *api, struct json_value sche
 {
     size_t count = 0;
     for (struct json_value at = json_first(schemas); json_exists(at); at = json_next(at))
-        count += described_difference(api, at, value) == NULL ? 1 : 0;
+        count += described_difference(api, at, value) == nullptr ? 1 : 0;
     return count == 1;
 }
 
@@ -136,18 +136,18 @@ static const char *inner_difference(const struct description *api, struct json_v
         if (!json_exists(own) && json_to_bool(others, &is_allowed) && !is_allowed)
             return world_text(api->world, ".%s: not described", name);
         const char *difference = described_difference(api, json_exists(own) ? own : others, at);
-        if (difference != NULL)
+        if (difference != nullptr)
             return world_text(api->world, ".%s%s", name, difference);
         prefix = json_next(prefix);
     }
-    return NULL;
+    return nullptr;
 }
 
 const char *described_difference(const struct description *api, struct json_value schema,
                                  struct json_value value)
 {
     if (!json_is_object(schema))
-        return NULL;
+        return nullptr;
     for (struct json_value rule = json_first(schema); json_exists(rule); rule = json_next(rule)) {
         if (!obeys(api, rule, value))
             return world_text(api->world, ": %s", member_name(api->world, rule));

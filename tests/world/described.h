@@ -10,7 +10,7 @@ struct description {
     struct json_value root;
 };
 
-// The first difference between value and schema, as "path: keyword"; NULL if there is none.
+// The first difference between value and schema, as "path: keyword"; nullptr if there is none.
 const char *described_difference(const struct description *api, struct json_value schema,
                                  struct json_value value);
 // The name of a member of an object. It lasts as long as the world.

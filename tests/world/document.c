@@ -16,7 +16,7 @@ struct json_value document_parse(struct world *world, const void *text, size_t s
 {
     const char *copy = world_text(world, "%.*s", (int)size, size == 0 ? "" : (const char *)text);
     struct json *json = json_parse(copy, size, size + 1);
-    if (json == NULL)
+    if (json == nullptr)
         fail_msg("not JSON: %.*s", SHOWN_MAX, copy);
     world_keep(world, release_json, json);
     return json_root(json);
@@ -34,7 +34,7 @@ struct json_value value_at(struct json_value document, const char *path)
             continue;
         }
         document = json_first(document);
-        for (unsigned long left = strtoul(name, NULL, 10); left > 0; left--)
+        for (unsigned long left = strtoul(name, nullptr, 10); left > 0; left--)
             document = json_next(document);
     }
     return document;

@@ -21,7 +21,7 @@ struct scene_test {
     char scene[64];
     const char *name;
     void (*run)(struct world *world);
-    const char *why_v1; // NULL: it runs with each protocol
+    const char *why_v1; // nullptr: it runs with each protocol
 };
 
 static struct scene_test tests[TESTS_MAX];
@@ -81,7 +81,7 @@ static void run_in_world(void **state)
 static void on_abort(int)
 {
     alarm(10); // the report can block if the heap is damaged
-    if (the_world != NULL)
+    if (the_world != nullptr)
         report_failure();
 }
 
@@ -89,8 +89,8 @@ int main(int argc, char **argv)
 {
     size_t run_count = 0;
     const char *chosen_seed = getenv("WORLD_SEED");
-    if (chosen_seed != NULL)
-        seed = strtoull(chosen_seed, NULL, 10);
+    if (chosen_seed != nullptr)
+        seed = strtoull(chosen_seed, nullptr, 10);
     world_clean_environment();
     signal(SIGABRT, on_abort);
     if (sodium_init() < 0)
@@ -103,14 +103,14 @@ int main(int argc, char **argv)
         const struct CMUnitTest group[] = {
             {.name = test->name, .test_func = run_in_world, .initial_state = test}};
         run_count++;
-        if (rig_protocol_of_run() != RIG_V1 && test->why_v1 != NULL) {
+        if (rig_protocol_of_run() != RIG_V1 && test->why_v1 != nullptr) {
             printf("%s is only for Stratum V1: %s\n", test->name, test->why_v1);
             continue;
         }
-        if (cmocka_run_group_tests_name(test->scene, group, NULL, NULL) == 0)
+        if (cmocka_run_group_tests_name(test->scene, group, nullptr, nullptr) == 0)
             continue;
         fflush(stdout);
-        if (the_world != NULL)
+        if (the_world != nullptr)
             report_failure();
         _exit(EXIT_FAILURE);
     }

@@ -14,7 +14,7 @@ void world_scale_difficulty(struct world *world)
 
 bool world_is_scaled(const struct world *world)
 {
-    return world != NULL && world->is_scaled;
+    return world != nullptr && world->is_scaled;
 }
 
 static const struct miner_kind *scale_kind(const struct miner_kind *kind)

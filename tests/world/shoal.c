@@ -60,7 +60,7 @@ static void on_log_line(void *context, enum log_level, const char *line, size_t 
     if (process->loop->is_dead)
         return;
     append_log(process->shoal, line, size);
-    if (getenv("WORLD_LOG") != NULL)
+    if (getenv("WORLD_LOG") != nullptr)
         fprintf(stderr, "%s: %.*s", process->loop->host->name, (int)size, line);
 }
 
@@ -87,15 +87,15 @@ static void on_stopped(void *context)
     bool wants_restart = node_wants_restart(process->node) && !process->loop->is_dead;
     process_free(process);
     shoal->running = shoal->successor;
-    shoal->successor = NULL;
+    shoal->successor = nullptr;
     struct error error;
     if (wants_restart && backup_upload_is_ready(shoal->data) &&
         !backup_upload_restore(shoal->data, &error))
         fail_msg("%s", error.text);
     if (wants_restart && config_setup_settle(shoal->data, shoal_try_start(shoal)))
         shoal_start(shoal);
-    if (shoal->running != NULL) {
-        shoal->running->loop->predecessor = NULL;
+    if (shoal->running != nullptr) {
+        shoal->running->loop->predecessor = nullptr;
         shoal->running->loop->is_starting = false;
     }
 }
@@ -140,28 +140,28 @@ static struct node *start_node(struct process *process, struct error *error)
 
 static void start_successor(void *context);
 
-// NULL if the node refuses to start.
+// nullptr if the node refuses to start.
 static struct process *process_start(struct shoal *shoal)
 {
     struct error error;
     struct process *process = memory_new(1, sizeof(*process));
     struct net_loop *loop = host_loop(shoal->host);
     loop->owner = (struct loop_owner){process, on_stopped, start_successor};
-    loop->predecessor = shoal->running == NULL ? NULL : shoal->running->loop;
+    loop->predecessor = shoal->running == nullptr ? nullptr : shoal->running->loop;
     loop->is_starting = true;
     process->shoal = shoal;
     process->loop = loop;
-    process->signal = net_timer_new(loop, on_signal, NULL);
+    process->signal = net_timer_new(loop, on_signal, nullptr);
     bool is_read = read_files(process, &error);
     process->log = log_new(process->config.log_level, process->config.log_form, on_log_line,
                            log_time, process);
     shoal->world->starting = loop;
-    process->node = is_read ? start_node(process, &error) : NULL;
-    shoal->world->starting = NULL;
-    if (process->node == NULL) {
+    process->node = is_read ? start_node(process, &error) : nullptr;
+    shoal->world->starting = nullptr;
+    if (process->node == nullptr) {
         log_event(process->log, LOG_ERROR, "node", "cannot start", LOG_TEXT("reason", error.text));
         process_free(process);
-        return NULL;
+        return nullptr;
     }
     timer_start_in(process->signal, 0);
     return process;
@@ -194,8 +194,8 @@ struct shoal *shoal_new(struct world *world, const char *name, const struct pool
                             .argv = {"--config", world_text(world, "%s.conf", base)},
                             .settings = ""};
     const char *late_seed = getenv("WORLD_LATE");
-    if (late_seed != NULL)
-        shoal_delay_reads(shoal, strtoull(late_seed, NULL, 10));
+    if (late_seed != nullptr)
+        shoal_delay_reads(shoal, strtoull(late_seed, nullptr, 10));
     shoal->log = buffer_init(SIZE_MAX);
     append_log(shoal, "", 0);
     STAILQ_INSERT_TAIL(&shoals, shoal, link);
@@ -314,7 +314,7 @@ bool shoal_try_start(struct shoal *shoal)
 {
     assert_null(shoal->running);
     shoal->running = process_start(shoal);
-    if (shoal->running == NULL)
+    if (shoal->running == nullptr)
         return false;
     shoal->running->loop->is_starting = false;
     return true;
@@ -328,9 +328,9 @@ void shoal_start(struct shoal *shoal)
 
 static struct process *running(const struct shoal *shoal)
 {
-    if (shoal->running == NULL)
+    if (shoal->running == nullptr)
         fail_msg("%s does not run", shoal->host->name);
-    assert(shoal->running != NULL);
+    assert(shoal->running != nullptr);
     return shoal->running;
 }
 
@@ -343,7 +343,7 @@ void shoal_terminate(struct shoal *shoal)
 void shoal_stop(struct shoal *shoal)
 {
     shoal_terminate(shoal);
-    world_until(shoal->world, shoal->running == NULL, STOP_MS);
+    world_until(shoal->world, shoal->running == nullptr, STOP_MS);
 }
 
 void shoal_kill(struct shoal *shoal)
@@ -380,7 +380,7 @@ bool shoal_upgrade(struct shoal *shoal)
 
 bool shoal_is_running(const struct shoal *shoal)
 {
-    return shoal->running != NULL;
+    return shoal->running != nullptr;
 }
 
 void shoal_hold_disk(struct shoal *shoal, bool is_held)
@@ -460,7 +460,7 @@ const char *shoal_log(const struct shoal *shoal)
 size_t shoal_logged(const struct shoal *shoal, const char *text)
 {
     size_t count = 0;
-    for (const char *at = strstr(shoal_log(shoal), text); at != NULL && *at != '\0';
+    for (const char *at = strstr(shoal_log(shoal), text); at != nullptr && *at != '\0';
          at = strstr(next_line(at), text))
         count++;
     return count;
@@ -470,7 +470,7 @@ void shoal_kill_all(void)
 {
     struct shoal *shoal;
     STAILQ_FOREACH(shoal, &shoals, link) {
-        if (shoal->running != NULL)
+        if (shoal->running != nullptr)
             shoal_kill(shoal);
     }
 }

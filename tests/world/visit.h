@@ -13,11 +13,11 @@ struct visit_options {
     enum http_method method;
     const char *url;
     bool uses_proxy;                       // use the loop's proxy
-    const char *fields[HTTP_FIELDS_COUNT]; // NULL: absent; Host follows from the URL
+    const char *fields[HTTP_FIELDS_COUNT]; // nullptr: absent; Host follows from the URL
     const void *body;
     size_t body_size;
-    // Called once, on the loop, when `result` is final or a stream has begun. May be NULL, and may
-    // free the visit.
+    // Called once, on the loop, when `result` is final or a stream has begun. May be nullptr, and
+    // may free the visit.
     void (*answered)(void *context, struct visit *visit);
     void *context;
 };
@@ -25,16 +25,16 @@ struct visit_options {
 struct visit_answer {
     bool has_arrived; // the other members are valid
     enum http_result result;
-    struct http_reply reply; // status and header fields; its `text` and `body` are NULL
+    struct http_reply reply; // status and header fields; its `text` and `body` are nullptr
     char etag[HTTP_ETAG_SIZE];
     struct buffer body; // of a stream: the server-sent events so far
     bool is_streaming;  // until the server ends the stream
 };
 
-// Copies the options. There is no time limit. NULL if the URL is not http or https.
+// Copies the options. There is no time limit. nullptr if the URL is not http or https.
 struct visit *visit_begin(struct net_loop *loop, const struct visit_options *options);
 struct visit_answer *visit_answer(struct visit *visit);
-// The server notices that the client has left. Accepts NULL.
+// The server notices that the client has left. Accepts nullptr.
 void visit_free(struct visit *visit);
 
 #endif

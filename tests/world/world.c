@@ -22,9 +22,10 @@ struct world *the_world;
 static void seeded_random(void *context, void *out, size_t size)
 {
     struct world *world = context;
-    const struct net_loop *loop = world->starting != NULL ? world->starting : world->turning;
-    uint64_t *state = world->is_reseeded && loop != NULL ? &world->host_states[loop->host->number]
-                                                         : &world->random_state;
+    const struct net_loop *loop = world->starting != nullptr ? world->starting : world->turning;
+    uint64_t *state = world->is_reseeded && loop != nullptr
+                          ? &world->host_states[loop->host->number]
+                          : &world->random_state;
     for (size_t at = 0; at < size; at += sizeof(uint64_t)) {
         uint64_t value = *state += UINT64_C(0x9e3779b97f4a7c15);
         value = (value ^ (value >> 30)) * UINT64_C(0xbf58476d1ce4e5b9);
@@ -44,7 +45,7 @@ void world_reseed(struct world *world, uint64_t number)
 
 void world_clean_environment(void)
 {
-    for (size_t i = 0; environ[i] != NULL;) {
+    for (size_t i = 0; environ[i] != nullptr;) {
         char name[128];
         snprintf(name, sizeof(name), "%.*s", (int)strcspn(environ[i], "="), environ[i]);
         const char *before = environ[i];
@@ -69,7 +70,7 @@ struct world *world_new(uint64_t seed, const char *folder)
 
 static void run_endings(struct ending **first)
 {
-    while (*first != NULL) {
+    while (*first != nullptr) {
         struct ending *ending = *first;
         *first = SLIST_NEXT(ending, link);
         ending->end(ending->context);
@@ -86,7 +87,7 @@ void world_free(struct world *world)
     run_endings(&SLIST_FIRST(&world->releases));
     log_free(world->env.log);
     free(world);
-    the_world = NULL;
+    the_world = nullptr;
 }
 
 static struct ending *ending_new(void (*end)(void *context), void *context)
@@ -111,7 +112,7 @@ void world_keep(struct world *world, void (*release)(void *memory), void *memory
 
 const char *world_text(struct world *world, const char *format, ...)
 {
-    char *text = NULL;
+    char *text = nullptr;
     va_list arguments;
     va_start(arguments, format);
     int size = vasprintf(&text, format, arguments);
@@ -181,20 +182,20 @@ const char *world_folder(const struct world *world)
 
 void world_assert_contains(const char *text, const char *part, const char *file, int line)
 {
-    if (strstr(text, part) != NULL)
+    if (strstr(text, part) != nullptr)
         return;
     print_error("\"%s\" is not in: %s\n", part, text);
     _fail(file, line);
 }
 
 struct home {
-    const char *before; // NULL: HOME was not set
+    const char *before; // nullptr: HOME was not set
 };
 
 static void restore_home(void *context)
 {
     struct home *home = context;
-    if (home->before == NULL)
+    if (home->before == nullptr)
         unsetenv("HOME");
     else
         setenv("HOME", home->before, 1);
@@ -206,7 +207,7 @@ void world_use_own_home(struct world *world)
     struct home *home = calloc(1, sizeof(*home));
     assert_non_null(home);
     const char *before = getenv("HOME");
-    home->before = before == NULL ? NULL : world_text(world, "%s", before);
+    home->before = before == nullptr ? nullptr : world_text(world, "%s", before);
     world_at_end(world, restore_home, home);
     setenv("HOME", world_folder(world), 1);
 }

@@ -31,7 +31,7 @@ struct world;
 struct host; // a machine: a name, a public IPv4 address, and clocks
 
 // Defines a test, which gets an empty `world`:  WORLD_TEST(a_node_starts) { ... }
-#define WORLD_TEST(name) WORLD_TEST_V1(name, NULL)
+#define WORLD_TEST(name) WORLD_TEST_V1(name, nullptr)
 // A test that the runs with Stratum V2 leave out (actors/rig.h), for the reason in the text `why`.
 #define WORLD_TEST_V1(name, why)                                                                   \
     static void name(struct world *world);                                                         \
@@ -140,8 +140,8 @@ void host_forget_contacts(struct host *host);
 // True if a node has marked a connection from this host as preferred. The world ignores the mark.
 bool host_is_preferred(const struct host *host);
 
-// Nothing passes between the two hosts, or between `a` and all others if `b` is NULL. Datagrams are
-// lost. Streams stall, and break after a minute without an answer.
+// Nothing passes between the two hosts, or between `a` and all others if `b` is nullptr. Datagrams
+// are lost. Streams stall, and break after a minute without an answer.
 void world_cut(struct world *world, struct host *a, struct host *b);
 // Undoes all cuts.
 void world_heal(struct world *world);

@@ -47,12 +47,12 @@ static bool open_parts(struct access *access, const char *data, struct error *er
         return false;
     snprintf(access->path, sizeof(access->path), "%s/accounts.json", data);
     access->book = access_book_read(access->path, access->env->log, error);
-    if (access->book == NULL)
+    if (access->book == nullptr)
         return false;
     access->writer = net_lane_new(&(struct net_lane_options){.load_max = QUEUE_SIZE_MAX});
     snprintf(path, sizeof(path), "%s/audit.log", data);
     access->audit = audit_open(path, AUDIT_SIZE_MAX, access->writer, error);
-    if (access->audit == NULL)
+    if (access->audit == nullptr)
         return false;
     access->logins = lockout_new(access->env);
     access->tokens = lockout_new(access->env);
@@ -70,17 +70,17 @@ struct access *access_open(const char *data, const struct env *env, struct error
     if (open_parts(access, data, error))
         return access;
     access_close(access);
-    return NULL;
+    return nullptr;
 }
 
 void access_close(struct access *access)
 {
-    if (access == NULL)
+    if (access == nullptr)
         return;
     bool is_idle = access_tasks_close(access, LAST_WAIT_MS);
     if (access->has_uses)
         access_keep_uses(access);
-    if (access->writer != NULL && is_idle)
+    if (access->writer != nullptr && is_idle)
         (void)net_lane_wait(access->writer, LAST_WAIT_MS);
     // Leak `access` if a thread that hangs on the disk still uses it. The process is about to end.
     if (!is_idle || !net_lane_free(access->writer, 0))

@@ -41,12 +41,12 @@
 
 struct access;
 
-// Reads the files, if they exist, and locks them. On failure returns NULL, and `error` names the
+// Reads the files, if they exist, and locks them. On failure returns nullptr, and `error` names the
 // file, the problem and what to do. `env` is borrowed.
 struct access *access_open(const char *data, const struct env *env, struct error *error);
 // True if access_open accepts this content of accounts.json. Otherwise the count is 0.
 bool access_file_check(const struct buffer *text, size_t *accounts_count);
-void access_close(struct access *access); // NULL is allowed
+void access_close(struct access *access); // nullptr is allowed
 // The descriptor of the lock, for the new process of a live upgrade.
 int access_lock(const struct access *access);
 // Whether an admin account exists.
@@ -91,9 +91,9 @@ struct access_change {
     struct now now;
     struct api_problem problem; // set on failure
     // What to save.
-    const char *action; // action in the audit log line; NULL: nothing to save
+    const char *action; // action in the audit log line; nullptr: nothing to save
     char what[ACCESS_WHAT_SIZE];
-    struct access_book *book;              // the new accounts.json; NULL: it stays as it is
+    struct access_book *book;              // the new accounts.json; nullptr: it stays as it is
     char prepared[PRIVATE_FILE_PATH_SIZE]; // a file that awaits private_file_commit; "": none
     // The change takes effect even if the disk write fails; its audit line then goes to the node's
     // log. Only for the steps to a backup, which an owner needs most when the disk is full or
@@ -101,11 +101,11 @@ struct access_change {
     bool may_stay_unsaved;
     // Further effects of the saved change.
     char ended[ACCESS_NAME_SIZE]; // account whose sessions end, except the caller's; "": none
-    struct totp_begun *confirmed; // secret that is in effect now; NULL: none
+    struct totp_begun *confirmed; // secret that is in effect now; nullptr: none
 };
 
-// Plans to save an audit log line and `book`, which may be NULL. Takes ownership of `book`. Returns
-// true.
+// Plans to save an audit log line and `book`, which may be nullptr. Takes ownership of `book`.
+// Returns true.
 bool access_change_plan(struct access_change *change, struct access_book *book, const char *action,
                         const char *what);
 
@@ -201,7 +201,7 @@ bool access_token_revoke(struct access *access, struct access_change *change, co
 struct access_list {
     const struct access *access;
     struct now now;
-    const char *owner; // of the listed tokens; NULL: any
+    const char *owner; // of the listed tokens; nullptr: any
 };
 extern const struct schema access_accounts_schema, access_tokens_schema;
 // Changes whenever the document "tokens" of this caller does.

@@ -13,12 +13,12 @@ static void write_name(const char *name, char what[NAME_LINE_SIZE])
     snprintf(what, NAME_LINE_SIZE, "name=%.32s", name);
 }
 
-// NULL (404) if the name is unknown.
+// nullptr (404) if the name is unknown.
 static struct access_account *account_get(struct access_book *book, const char *name,
                                           struct api_problem *problem)
 {
     struct access_account *account = access_account_find(book, name);
-    if (account == NULL)
+    if (account == nullptr)
         api_problem_set(problem, 404, "name",
                         "name: no account has this name; \"shoal account list\" shows "
                         "them.");
@@ -39,11 +39,11 @@ static bool check_new(const struct access *access, const char *name, enum api_ro
     if (!password_hash_is_ours(hash))
         return api_problem_set(problem, 400, "password",
                                "password: not an argon2id hash with the limits of this program.");
-    if (access_account_find(access->book, name) != NULL)
+    if (access_account_find(access->book, name) != nullptr)
         return api_problem_set(problem, 409, "name", "name: the account \"%s\" already exists.",
                                name);
     if (access->book->accounts_count == ACCESS_ACCOUNTS_MAX)
-        return api_problem_set(problem, 409, NULL,
+        return api_problem_set(problem, 409, nullptr,
                                "The limit of %d accounts is reached. Remove one first.",
                                ACCESS_ACCOUNTS_MAX);
     return true;
@@ -52,7 +52,7 @@ static bool check_new(const struct access *access, const char *name, enum api_ro
 bool access_account_add(struct access *access, struct access_change *change, const char *name,
                         enum api_role role, const char *hash)
 {
-    if (!access_may_change(change, API_ADMIN, NULL) ||
+    if (!access_may_change(change, API_ADMIN, nullptr) ||
         !check_new(access, name, role, hash, &change->problem))
         return false;
     struct access_book *book = access_change_begin(access);
@@ -90,10 +90,10 @@ static void remove_account(struct access_book *book, struct access_account *acco
 
 bool access_account_remove(struct access *access, struct access_change *change, const char *name)
 {
-    if (!access_may_change(change, API_ADMIN, NULL))
+    if (!access_may_change(change, API_ADMIN, nullptr))
         return false;
     struct access_account *account = account_get(access->book, name, &change->problem);
-    if (account == NULL)
+    if (account == nullptr)
         return false;
     if (is_last_admin(access->book, account) && strcmp(change->who->name, ACCESS_LOCAL_NAME) != 0)
         return api_problem_set(&change->problem, 409, "name",
@@ -115,10 +115,10 @@ bool access_password_begin(struct access *access, struct access_change *change,
     if (!access_may_change(change, API_ADMIN, wish->name))
         return false;
     const struct access_account *account = account_get(access->book, wish->name, problem);
-    if (account == NULL)
+    if (account == nullptr)
         return false;
     const char *wrong = password_wrong(wish->fresh);
-    if (wrong != NULL)
+    if (wrong != nullptr)
         return api_problem_set(problem, 400, "password", "password: it %s.", wrong);
     bool is_own = strcmp(change->who->name, wish->name) == 0;
     if (is_own && strlen(wish->old) >= sizeof(job->old))
@@ -156,9 +156,10 @@ bool access_password_end(struct access *access, struct access_change *change, co
                                "old: this is not your current password.");
     }
     if (job->hash[0] == '\0')
-        return api_problem_set(&change->problem, 503, NULL, "Nothing was changed: out of memory.");
+        return api_problem_set(&change->problem, 503, nullptr,
+                               "Nothing was changed: out of memory.");
     // The account may have been removed during the job.
-    if (account_get(access->book, name, &change->problem) == NULL)
+    if (account_get(access->book, name, &change->problem) == nullptr)
         return false;
     struct access_book *book = access_change_begin(access);
     struct access_account *changed = access_account_find(book, name);
@@ -173,7 +174,7 @@ static struct totp_begun *begun_find(struct access *access, const char *name)
         if (strcmp(access->totp_begun[i].name, name) == 0)
             return &access->totp_begun[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 // There are as many entries as the limit of accounts. So if an account has none, one is unused or
@@ -181,9 +182,9 @@ static struct totp_begun *begun_find(struct access *access, const char *name)
 static struct totp_begun *begun_take(struct access *access, const char *name)
 {
     struct totp_begun *begun = begun_find(access, name);
-    for (size_t i = 0; begun == NULL; i++) {
+    for (size_t i = 0; begun == nullptr; i++) {
         assert(i < ACCESS_ACCOUNTS_MAX);
-        if (access_account_find(access->book, access->totp_begun[i].name) == NULL)
+        if (access_account_find(access->book, access->totp_begun[i].name) == nullptr)
             begun = &access->totp_begun[i];
     }
     return begun;
@@ -193,7 +194,7 @@ bool access_totp_begin(struct access *access, struct access_change *change, cons
                        uint8_t secret[TOTP_SECRET_SIZE])
 {
     if (!access_may_change(change, API_ADMIN, name) ||
-        account_get(access->book, name, &change->problem) == NULL)
+        account_get(access->book, name, &change->problem) == nullptr)
         return false;
     struct totp_begun *begun = begun_take(access, name);
     snprintf(begun->name, sizeof(begun->name), "%s", name);
@@ -222,10 +223,10 @@ bool access_totp_confirm(struct access *access, struct access_change *change, co
 {
     struct api_problem *problem = &change->problem;
     if (!access_may_change(change, API_ADMIN, name) ||
-        account_get(access->book, name, problem) == NULL)
+        account_get(access->book, name, problem) == nullptr)
         return false;
     struct totp_begun *begun = begun_find(access, name);
-    if (begun == NULL || change->now.mono.ms - begun->at.ms > ACCESS_TOTP_BEGUN_MS)
+    if (begun == nullptr || change->now.mono.ms - begun->at.ms > ACCESS_TOTP_BEGUN_MS)
         return api_problem_set(problem, 409, "code",
                                "code: no new secret to confirm, or it is older than 15 minutes. "
                                "Create a new one.");
@@ -248,7 +249,7 @@ bool access_totp_remove(struct access *access, struct access_change *change, con
     if (!access_may_change(change, API_ADMIN, name))
         return false;
     const struct access_account *account = account_get(access->book, name, &change->problem);
-    if (account == NULL)
+    if (account == nullptr)
         return false;
     if (!account->has_totp)
         return api_problem_set(&change->problem, 404, "name",
@@ -261,5 +262,5 @@ bool access_totp_remove(struct access *access, struct access_change *change, con
 bool access_has_totp(struct access *access, const char *name)
 {
     const struct access_account *account = access_account_find(access->book, name);
-    return account != NULL && account->has_totp;
+    return account != nullptr && account->has_totp;
 }

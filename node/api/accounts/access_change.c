@@ -12,12 +12,12 @@ bool access_may_change(struct access_change *change, enum api_role role, const c
     const struct api_identity *who = change->who;
     struct api_problem *problem = &change->problem;
     if (who->token[0] != '\0')
-        return api_problem_set(problem, 403, NULL,
+        return api_problem_set(problem, 403, nullptr,
                                "Tokens cannot change accounts or tokens. Sign in with a name and a "
                                "password.");
-    bool is_own = own != NULL && strcmp(who->name, own) == 0;
+    bool is_own = own != nullptr && strcmp(who->name, own) == 0;
     return is_own || who->role >= role ||
-           api_problem_set(problem, 403, NULL, "This requires the role %s; yours is %s.",
+           api_problem_set(problem, 403, nullptr, "This requires the role %s; yours is %s.",
                            api_role_text(role), api_role_text(who->role));
 }
 
@@ -54,7 +54,7 @@ static bool commit_prepared(struct access_change *change)
 {
     struct error error;
     return private_file_commit(change->prepared, &error) ||
-           api_problem_set(&change->problem, 503, NULL, "Nothing was changed: %s", error.text);
+           api_problem_set(&change->problem, 503, nullptr, "Nothing was changed: %s", error.text);
 }
 
 // First writes the new file and the audit line, which can fail on a full disk, then renames the
@@ -63,11 +63,11 @@ bool access_change_save(const struct access *access, struct access_change *chang
                         struct net_call *call)
 {
     struct api_problem *problem = &change->problem;
-    bool has_book = change->book != NULL;
+    bool has_book = change->book != nullptr;
     if (has_book && !access_book_prepare(access->path, change->book, problem))
         return false;
     bool is_written = write_line(access, change, "done", problem);
-    bool is_awaited = is_written && (call == NULL || net_call_commit(call));
+    bool is_awaited = is_written && (call == nullptr || net_call_commit(call));
     if (!is_awaited && has_book)
         private_file_abandon(access->path);
     if (!is_awaited && change->prepared[0] != '\0')
@@ -86,28 +86,28 @@ bool access_change_save(const struct access *access, struct access_change *chang
 
 void access_change_apply(struct access *access, struct access_change *change)
 {
-    if (change->book != NULL) {
+    if (change->book != nullptr) {
         // Tokens may have been used during the save.
         for (size_t i = 0; i < change->book->tokens_count; i++) {
             const struct access_token *token =
                 access_token_find(access->book, change->book->tokens[i].id);
-            if (token != NULL)
+            if (token != nullptr)
                 change->book->tokens[i].used_at = token->used_at;
         }
         access_book_free(access->book);
         access->book = change->book;
-        change->book = NULL;
+        change->book = nullptr;
     }
     if (change->ended[0] != '\0') {
-        bool has_account = access_account_find(access->book, change->ended) != NULL;
+        bool has_account = access_account_find(access->book, change->ended) != nullptr;
         access_sessions_end(access, change->ended, has_account ? change->who->session : 0);
     }
-    if (change->confirmed != NULL)
+    if (change->confirmed != nullptr)
         sodium_memzero(change->confirmed, sizeof(*change->confirmed));
 }
 
 void access_change_clear(struct access_change *change)
 {
     access_book_free(change->book);
-    change->book = NULL;
+    change->book = nullptr;
 }

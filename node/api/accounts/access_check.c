@@ -11,7 +11,7 @@
 
 void access_hash(const char *text, uint8_t hash[ACCESS_HASH_SIZE])
 {
-    crypto_generichash(hash, ACCESS_HASH_SIZE, (const uint8_t *)text, strlen(text), NULL, 0);
+    crypto_generichash(hash, ACCESS_HASH_SIZE, (const uint8_t *)text, strlen(text), nullptr, 0);
 }
 
 static bool session_is_over(const struct web_session *session, struct now now)
@@ -26,7 +26,7 @@ struct web_session *access_session_find(struct access *access, uint64_t number)
         if (access->sessions[i].number == number)
             return &access->sessions[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 void access_sessions_end(struct access *access, const char *name, uint64_t but)
@@ -42,17 +42,17 @@ void access_sessions_end(struct access *access, const char *name, uint64_t but)
 static struct web_session *session_of_id(struct access *access, const char *id, struct now now)
 {
     uint8_t hash[ACCESS_HASH_SIZE];
-    struct web_session *found = NULL;
+    struct web_session *found = nullptr;
     access_hash(id, hash);
     for (size_t i = 0; i < ACCESS_SESSIONS_MAX; i++) {
         struct web_session *session = &access->sessions[i];
         bool is_it = sodium_memcmp(session->hash, hash, sizeof(hash)) == 0;
         found = is_it && session->number != 0 ? session : found;
     }
-    if (found == NULL || !session_is_over(found, now))
+    if (found == nullptr || !session_is_over(found, now))
         return found;
     sodium_memzero(found, sizeof(*found));
-    return NULL;
+    return nullptr;
 }
 
 // Other servers on the same host may have set cookies of the same name.
@@ -60,8 +60,8 @@ static struct web_session *session_of_cookie(struct access *access, const char *
                                              struct now now)
 {
     static const char name[] = ACCESS_COOKIE "=";
-    struct web_session *session = NULL;
-    while (session == NULL && *cookie != '\0') {
+    struct web_session *session = nullptr;
+    while (session == nullptr && *cookie != '\0') {
         char id[ACCESS_SESSION_TEXT];
         cookie += strspn(cookie, " ;");
         size_t size = strcspn(cookie, ";");
@@ -86,10 +86,10 @@ static enum access_result check_cookie(struct access *access,
                                        struct api_identity *identity)
 {
     struct web_session *session = session_of_cookie(access, credentials->cookie, now);
-    if (session == NULL)
+    if (session == nullptr)
         return ACCESS_GRANTED;
     const struct access_account *account = access_account_find(access->book, session->name);
-    if (account == NULL)
+    if (account == nullptr)
         return ACCESS_GRANTED;
     if (credentials->changes_something && !csrf_is_right(session, credentials->csrf))
         return ACCESS_WRONG;
@@ -128,13 +128,13 @@ static struct access_token *token_of_text(struct access *access, const char *tex
     const char *secret;
     uint8_t hash[ACCESS_HASH_SIZE];
     if (!token_split(text, id, &secret))
-        return NULL;
+        return nullptr;
     access_hash(secret, hash);
     struct access_token *token = access_token_find(access->book, id);
-    const uint8_t *right = token != NULL ? token->hash : unused;
-    if (sodium_memcmp(hash, right, sizeof(hash)) != 0 || token == NULL)
-        return NULL;
-    return access_token_is_expired(token, now) ? NULL : token;
+    const uint8_t *right = token != nullptr ? token->hash : unused;
+    if (sodium_memcmp(hash, right, sizeof(hash)) != 0 || token == nullptr)
+        return nullptr;
+    return access_token_is_expired(token, now) ? nullptr : token;
 }
 
 static enum access_result check_token(struct access *access,
@@ -144,7 +144,7 @@ static enum access_result check_token(struct access *access,
     const char *address = credentials->address;
     struct access_token *token =
         token_of_text(access, credentials->authorization + sizeof(SCHEME) - 1, now);
-    if (token != NULL) {
+    if (token != nullptr) {
         bool is_due = token->used_at / USES_SAVED_S != wall_seconds(now.wall) / USES_SAVED_S;
         token->used_at = wall_seconds(now.wall);
         access->has_uses = true;
@@ -157,10 +157,10 @@ static enum access_result check_token(struct access *access,
     }
     // The lock-out applies only to wrong tokens, because all clients behind a proxy share one
     // address.
-    *retry_after_s = lockout_wait_s(access->tokens, NULL, address, now);
+    *retry_after_s = lockout_wait_s(access->tokens, nullptr, address, now);
     if (*retry_after_s > 0)
         return ACCESS_LIMITED;
-    if (lockout_wrong(access->tokens, NULL, address, now)) {
+    if (lockout_wrong(access->tokens, nullptr, address, now)) {
         struct api_identity who = {.name = "(unknown)"};
         snprintf(who.address, sizeof(who.address), "%s", address);
         struct audit_entry entry = {&who, "token", "ten wrong tokens", "refused; address locked"};
@@ -186,10 +186,10 @@ bool access_is_current(struct access *access, const struct api_identity *identit
 {
     if (identity->token[0] != '\0') {
         const struct access_token *token = access_token_find(access->book, identity->token);
-        return token != NULL && !access_token_is_expired(token, now);
+        return token != nullptr && !access_token_is_expired(token, now);
     }
     if (identity->session == 0)
         return true;
     const struct web_session *session = access_session_find(access, identity->session);
-    return session != NULL && !session_is_over(session, now);
+    return session != nullptr && !session_is_over(session, now);
 }

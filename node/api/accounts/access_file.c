@@ -21,7 +21,7 @@ struct access_account *access_account_find(struct access_book *book, const char 
         if (strcmp(book->accounts[i].name, name) == 0)
             return &book->accounts[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 struct access_token *access_token_find(struct access_book *book, const char *id)
@@ -30,14 +30,14 @@ struct access_token *access_token_find(struct access_book *book, const char *id)
         if (strcmp(book->tokens[i].id, id) == 0)
             return &book->tokens[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 bool access_name_is_right(const char *name)
 {
     size_t size = strlen(name);
     return size > 0 && size < ACCESS_NAME_SIZE && strspn(name, NAME_CHARACTERS) == size &&
-           strchr("._-", name[0]) == NULL;
+           strchr("._-", name[0]) == nullptr;
 }
 
 bool access_label_is_right(const char *label)
@@ -104,7 +104,7 @@ static bool read_account(const struct file_position *position, struct json_value
         !access_name_is_right(account->name) || strcmp(account->name, ACCESS_LOCAL_NAME) == 0)
         return fail(position, "account %zu is invalid or has an invalid name",
                     book->accounts_count + 1);
-    if (access_account_find(book, account->name) != NULL)
+    if (access_account_find(book, account->name) != nullptr)
         return fail(position, "account \"%s\" occurs twice", account->name);
     if (!read_role(json_get(value, "role"), &account->role))
         return fail(position, "account \"%s\" has no role", account->name);
@@ -126,7 +126,7 @@ static bool read_token(const struct file_position *position, struct json_value v
         !json_to_text(json_get(value, "id"), token->id, sizeof(token->id)) ||
         strspn(token->id, "0123456789abcdef") != ACCESS_TOKEN_ID_SIZE - 1)
         return fail(position, "token %zu is invalid", book->tokens_count + 1);
-    if (access_token_find(book, token->id) != NULL)
+    if (access_token_find(book, token->id) != nullptr)
         return fail(position, "token %s occurs twice", token->id);
     if (!json_to_text(json_get(value, "label"), token->label, sizeof(token->label)) ||
         !access_label_is_right(token->label) || !read_role(json_get(value, "role"), &token->role))
@@ -170,7 +170,7 @@ static bool read_book(const struct file_position *position, struct json_value ro
     for (size_t i = 0; i < book->tokens_count; i++) {
         const struct access_token *token = &book->tokens[i];
         if (strcmp(token->owner, ACCESS_LOCAL_NAME) != 0 &&
-            access_account_find(book, token->owner) == NULL)
+            access_account_find(book, token->owner) == nullptr)
             return fail(position, "the owner of token %s, \"%s\", has no account", token->id,
                         token->owner);
     }
@@ -184,7 +184,7 @@ bool access_book_decode(const char *path, const struct buffer *text, struct acce
     if (text->failed)
         return fail(position, "larger than %u bytes", FILE_SIZE_MAX);
     struct json *json = json_parse((const char *)text->data, text->size, TOKENS_MAX);
-    if (json == NULL)
+    if (json == nullptr)
         return fail(position, "not valid JSON");
     bool is_right = read_book(position, json_root(json), book);
     json_free(json);
@@ -222,12 +222,12 @@ struct access_book *access_book_read(const char *path, struct log *log, struct e
     if (is_right)
         return book;
     access_book_free(book);
-    return NULL;
+    return nullptr;
 }
 
 static void write_account(const struct access_account *account, struct json_writer *writer)
 {
-    json_begin_object(writer, NULL);
+    json_begin_object(writer, nullptr);
     json_write_text(writer, "name", account->name);
     json_write_text(writer, "role", api_role_text(account->role));
     json_write_text(writer, "password", account->password);
@@ -256,7 +256,7 @@ void access_book_encode(const struct access_book *book, struct buffer *out)
     json_end_array(&writer);
     json_begin_array(&writer, "tokens");
     for (size_t i = 0; i < book->tokens_count; i++) {
-        json_begin_object(&writer, NULL);
+        json_begin_object(&writer, nullptr);
         json_write_text(&writer, "id", book->tokens[i].id);
         json_write_text(&writer, "label", book->tokens[i].label);
         json_write_text(&writer, "role", api_role_text(book->tokens[i].role));
@@ -276,7 +276,7 @@ void access_book_encode(const struct access_book *book, struct buffer *out)
 
 static bool fail_write(struct api_problem *problem, const char *reason)
 {
-    return api_problem_set(problem, 503, NULL,
+    return api_problem_set(problem, 503, nullptr,
                            "Nothing was changed: %s. Free disk space or correct the permissions.",
                            reason);
 }

@@ -35,7 +35,7 @@ void access_read_locks_and_uses(struct access *access)
         read_bytes(&in, id, sizeof(id) - 1);
         struct access_token *token = access_token_find(access->book, id);
         int64_t used_at = (int64_t)read_u64(&in);
-        if (token != NULL && used_at > 0 && used_at <= UINT32_MAX)
+        if (token != nullptr && used_at > 0 && used_at <= UINT32_MAX)
             token->used_at = used_at;
     }
     buffer_clear(&uses);

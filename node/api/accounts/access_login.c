@@ -10,7 +10,7 @@
 
 bool access_refuse_locked(struct api_problem *problem, int64_t wait_s)
 {
-    api_problem_set(problem, 429, NULL,
+    api_problem_set(problem, 429, nullptr,
                     "Too many wrong attempts for this name or from this address. Try again in "
                     "%lld seconds.",
                     (long long)wait_s);
@@ -35,13 +35,13 @@ bool access_login_begin(struct access *access, const struct access_attempt *atte
     if (wait_s > 0)
         return access_refuse_locked(problem, wait_s);
     const struct access_account *account = access_account_find(access->book, attempt->name);
-    login->has_account = account != NULL;
+    login->has_account = account != nullptr;
     snprintf(login->name, sizeof(login->name), "%s", attempt->name);
     snprintf(login->code, sizeof(login->code), "%s", attempt->code);
     snprintf(login->address, sizeof(login->address), "%s", attempt->address);
     snprintf(login->job.old, sizeof(login->job.old), "%s", attempt->password);
     snprintf(login->job.against, sizeof(login->job.against), "%s",
-             account != NULL ? account->password : password_hash_unused());
+             account != nullptr ? account->password : password_hash_unused());
     return true;
 }
 
@@ -75,7 +75,7 @@ static bool refuse(struct access *access, const struct access_login *login, stru
     struct audit_entry entry = {&who, "session", "", is_locked ? "refused; locked" : "refused"};
     if (is_for_the_log(access, login, now))
         audit_note(access->audit, &entry, now);
-    return api_problem_set(problem, 401, NULL,
+    return api_problem_set(problem, 401, nullptr,
                            "The name, the password or the code is wrong. Each authenticator code "
                            "works only once.");
 }
@@ -86,9 +86,9 @@ static bool is_right(const struct access *access, const struct access_login *log
                      int64_t *step)
 {
     const struct access_account *account = access_account_find(access->book, login->name);
-    bool is_right = login->has_account && account != NULL && login->job.is_right &&
+    bool is_right = login->has_account && account != nullptr && login->job.is_right &&
                     strcmp(account->password, login->job.against) == 0;
-    if (account == NULL || !account->has_totp)
+    if (account == nullptr || !account->has_totp)
         return is_right;
     *step = totp_check(account->totp_secret, login->code, now.wall, account->totp_step);
     return is_right && *step >= 0;
@@ -130,7 +130,7 @@ static int64_t last_use(const struct web_session *session)
 // Repeated logins end sessions of the same account, not those of others.
 static struct web_session *place_take(struct access *access, const char *name)
 {
-    struct web_session *oldest = &access->sessions[0], *own = NULL;
+    struct web_session *oldest = &access->sessions[0], *own = nullptr;
     size_t own_count = 0;
     for (size_t i = 0; i < ACCESS_SESSIONS_MAX; i++) {
         struct web_session *session = &access->sessions[i];
@@ -139,7 +139,7 @@ static struct web_session *place_take(struct access *access, const char *name)
         if (strcmp(session->name, name) != 0)
             continue;
         own_count++;
-        if (own == NULL || last_use(session) < last_use(own))
+        if (own == nullptr || last_use(session) < last_use(own))
             own = session;
     }
     return own_count < ACCESS_SESSIONS_OWN ? oldest : own;
@@ -184,8 +184,8 @@ bool access_session_end(struct access *access, struct access_change *change)
 {
     struct web_session *session = access_session_find(access, change->who->session);
     struct audit_entry entry = {change->who, "session/end", "", "done"};
-    if (session == NULL)
-        return api_problem_set(&change->problem, 404, NULL, "Not signed in.");
+    if (session == nullptr)
+        return api_problem_set(&change->problem, 404, nullptr, "Not signed in.");
     audit_note(access->audit, &entry, change->now);
     sodium_memzero(session, sizeof(*session));
     return true;

@@ -64,7 +64,7 @@ struct totp_begun {
 
 // The tasks of access_task.c.
 struct access_tasks {
-    struct net_loop *loop; // NULL: no loop runs, and tasks run at once
+    struct net_loop *loop; // nullptr: no loop runs, and tasks run at once
     struct net_lane *reads, *writes;
     struct net_timer *turn; // starts the next task
     struct access_task *running;
@@ -92,7 +92,7 @@ struct access {
 
 // access_file.c.
 
-// Loads the book; an empty one without a file. NULL with `error` set on failure.
+// Loads the book; an empty one without a file. nullptr with `error` set on failure.
 struct access_book *access_book_read(const char *path, struct log *log, struct error *error);
 void access_book_free(struct access_book *book); // wipes the memory
 // decode parses a file's text into an empty book; on failure, `error` names the path. encode writes
@@ -140,7 +140,7 @@ bool access_refuse_locked(struct api_problem *problem, int64_t wait_s);
 bool access_may_change(struct access_change *change, enum api_role role, const char *own);
 // A copy of the book to edit.
 struct access_book *access_change_begin(const struct access *access);
-// Saves the change; `call` may be NULL. Blocks on the disk and uses no state of the event loop.
+// Saves the change; `call` may be nullptr. Blocks on the disk and uses no state of the event loop.
 // False with the problem, and nothing is changed.
 bool access_change_save(const struct access *access, struct access_change *change,
                         struct net_call *call);

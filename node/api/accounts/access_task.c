@@ -21,7 +21,7 @@ void *access_task_new(size_t size, const struct api_identity *who, struct now no
 
 void access_task_free(struct access_task *task)
 {
-    if (task->files != NULL)
+    if (task->files != nullptr)
         task->free_files(task->files);
     access_change_clear(&task->change);
     secret_clear(&task->document);
@@ -32,7 +32,7 @@ void access_task_free(struct access_task *task)
 // here.
 static void refuse_blocked(struct access_task *task)
 {
-    api_problem_set(&task->change.problem, 503, NULL,
+    api_problem_set(&task->change.problem, 503, nullptr,
                     "Nothing was changed: the node could not read or write a file within %d "
                     "seconds. The machine is overloaded, or the disk or network mount of the data "
                     "directory or of a configured file does not respond.",
@@ -41,18 +41,18 @@ static void refuse_blocked(struct access_task *task)
 
 static void start_next(struct access_tasks *tasks)
 {
-    if (tasks->turn != NULL && tasks->running == NULL && tasks->ring.count > 0)
+    if (tasks->turn != nullptr && tasks->running == nullptr && tasks->ring.count > 0)
         net_timer_start(tasks->turn, net_loop_now(tasks->loop).mono);
 }
 
 static void end(struct access_task *task)
 {
     struct access_tasks *tasks = &task->access->tasks;
-    tasks->running = NULL;
+    tasks->running = nullptr;
     start_next(tasks);
     if (task->change.problem.status != 0)
         buffer_reset(&task->document);
-    else if (task->finish != NULL)
+    else if (task->finish != nullptr)
         task->finish(task);
     task->caller.answer(task);
     access_task_free(task);
@@ -61,7 +61,7 @@ static void end(struct access_task *task)
 static void end_unless_pending(struct access_task *task, struct now now)
 {
     struct net_timer *turn = task->access->tasks.turn;
-    if (turn != NULL && task->is_pending != NULL && task->is_pending(task) &&
+    if (turn != nullptr && task->is_pending != nullptr && task->is_pending(task) &&
         !mono_is_due(task->until, now))
         net_timer_start(turn, mono_after(now.mono, PENDING_POLL_MS));
     else
@@ -72,8 +72,8 @@ static void end_unless_pending(struct access_task *task, struct now now)
 static bool run_aside(struct access_task *task, struct net_lane *lane, struct net_task *job)
 {
     job->context = task->access;
-    if (task->access->tasks.loop == NULL) {
-        job->run(job->data, NULL);
+    if (task->access->tasks.loop == nullptr) {
+        job->run(job->data, nullptr);
         job->done(job->context, job->data);
         return true;
     }
@@ -119,7 +119,7 @@ static void on_saved(void *context, void *data)
     struct access *access = context;
     struct access_task *task = access->tasks.running;
     struct access_save *saving = data;
-    if (saving == NULL) {
+    if (saving == nullptr) {
         refuse_blocked(task);
     } else {
         task->change = saving->change; // with the book
@@ -130,10 +130,10 @@ static void on_saved(void *context, void *data)
     }
     if (task->change.problem.status == 0)
         access_change_apply(access, &task->change);
-    if (task->saved != NULL)
+    if (task->saved != nullptr)
         task->saved(task);
     struct now now =
-        access->tasks.loop != NULL ? net_loop_now(access->tasks.loop) : task->change.now;
+        access->tasks.loop != nullptr ? net_loop_now(access->tasks.loop) : task->change.now;
     task->is_saved = true;
     task->until = mono_after(now.mono, PENDING_MS);
     end_unless_pending(task, now);
@@ -144,22 +144,22 @@ static void save(struct access_task *task)
     struct access_save *saving = memory_new(1, sizeof(*saving));
     *saving = (struct access_save){task->access, task->who, task->change};
     saving->change.who = &saving->who;
-    task->change.book = NULL;
+    task->change.book = nullptr;
     struct net_task job = {
         .run = run_saving, .done = on_saved, .free_data = free_saving, .data = saving};
     if (run_aside(task, task->access->tasks.writes, &job))
         return;
     free_saving(saving);
-    on_saved(task->access, NULL);
+    on_saved(task->access, nullptr);
 }
 
 static void check(struct access_task *task)
 {
     const struct access_tasks *tasks = &task->access->tasks;
-    if (tasks->loop != NULL)
+    if (tasks->loop != nullptr)
         task->change.now = net_loop_now(tasks->loop);
-    bool is_right = task->check == NULL || task->check(task);
-    if (is_right && task->change.action != NULL)
+    bool is_right = task->check == nullptr || task->check(task);
+    if (is_right && task->change.action != nullptr)
         save(task);
     else
         end(task);
@@ -170,7 +170,7 @@ static void on_read(void *context, void *files)
     struct access *access = context;
     struct access_task *task = access->tasks.running;
     task->files = files;
-    if (files == NULL) {
+    if (files == nullptr) {
         refuse_blocked(task);
         end(task);
         return;
@@ -183,11 +183,11 @@ static void read_files(struct access_task *task)
     void *files = task->files;
     struct net_task job = {
         .run = task->read, .done = on_read, .free_data = task->free_files, .data = files};
-    task->files = NULL;
+    task->files = nullptr;
     if (run_aside(task, task->access->tasks.reads, &job))
         return;
     task->free_files(files);
-    on_read(task->access, NULL);
+    on_read(task->access, nullptr);
 }
 
 static bool may_begin(struct access_task *task)
@@ -198,8 +198,8 @@ static bool may_begin(struct access_task *task)
         return false;
     // The task before it may have revoked the token or ended the session.
     if (!access_is_current(task->access, &task->who, task->change.now))
-        return api_problem_set(problem, 401, NULL, "The token or session has ended.");
-    if (tasks->loop != NULL && task->until.ms <= net_loop_now(tasks->loop).mono.ms)
+        return api_problem_set(problem, 401, nullptr, "The token or session has ended.");
+    if (tasks->loop != nullptr && task->until.ms <= net_loop_now(tasks->loop).mono.ms)
         refuse_blocked(task);
     return problem->status == 0;
 }
@@ -209,7 +209,7 @@ static void begin(struct access_task *task)
     task->access->tasks.running = task;
     if (!may_begin(task))
         end(task);
-    else if (task->read != NULL)
+    else if (task->read != nullptr)
         read_files(task);
     else
         check(task);
@@ -224,13 +224,13 @@ static void on_turn(void *context, struct now now)
 {
     struct access *access = context;
     struct access_tasks *tasks = &access->tasks;
-    if (tasks->running != NULL && tasks->running->is_saved)
+    if (tasks->running != nullptr && tasks->running->is_saved)
         end_unless_pending(tasks->running, now);
-    if (tasks->running != NULL || tasks->ring.count == 0)
+    if (tasks->running != nullptr || tasks->ring.count == 0)
         return;
     struct access_task *task = tasks->waiting[tasks->ring.first];
     task->change.now = now;
-    if (task->prepare != NULL && !task->prepare(task)) {
+    if (task->prepare != nullptr && !task->prepare(task)) {
         task->until = mono_after(now.mono, ACCESS_TASK_MS);
         net_timer_start(tasks->turn, mono_after(now.mono, 1));
         return;
@@ -241,8 +241,8 @@ static void on_turn(void *context, struct now now)
 static void refuse_first(struct access_tasks *tasks, const char *reason)
 {
     struct access_task *task = take_first(tasks);
-    api_problem_set(&task->change.problem, 503, NULL, "Nothing was changed: %s. Try again later.",
-                    reason);
+    api_problem_set(&task->change.problem, 503, nullptr,
+                    "Nothing was changed: %s. Try again later.", reason);
     task->caller.answer(task);
     access_task_free(task);
 }
@@ -251,8 +251,8 @@ void access_task_run(struct access *access, struct access_task *task)
 {
     struct access_tasks *tasks = &access->tasks;
     task->access = access;
-    if (tasks->loop == NULL) {
-        while (task->prepare != NULL && !task->prepare(task))
+    if (tasks->loop == nullptr) {
+        while (task->prepare != nullptr && !task->prepare(task))
             continue;
         begin(task);
         return;
@@ -275,13 +275,13 @@ void access_serve(struct access *access, struct net_loop *loop)
 
 bool access_is_busy(const struct access *access)
 {
-    return access->tasks.running != NULL;
+    return access->tasks.running != nullptr;
 }
 
 // False if a task is still blocked after wait_ms.
 static bool close_lane(struct net_lane *lane, int64_t wait_ms)
 {
-    if (lane == NULL)
+    if (lane == nullptr)
         return true;
     (void)net_lane_wait(lane, wait_ms);
     net_lane_settle(lane);
@@ -292,10 +292,10 @@ bool access_tasks_close(struct access *access, int64_t wait_ms)
 {
     struct access_tasks *tasks = &access->tasks;
     net_timer_free(tasks->turn);
-    tasks->turn = NULL;                          // no other task begins
+    tasks->turn = nullptr;                       // no other task begins
     bool has_read = close_lane(tasks->reads, 0); // may start to save
     bool has_saved = close_lane(tasks->writes, wait_ms);
-    if (tasks->running != NULL && tasks->running->is_saved)
+    if (tasks->running != nullptr && tasks->running->is_saved)
         end(tasks->running);
     while (tasks->ring.count > 0)
         refuse_first(tasks, "the node is stopping");

@@ -42,7 +42,7 @@ static bool make_room(struct access_book *book, struct now now, struct api_probl
     }
     book->tokens_count = kept;
     return kept < ACCESS_TOKENS_MAX ||
-           api_problem_set(problem, 409, NULL,
+           api_problem_set(problem, 409, nullptr,
                            "The limit of %d tokens is reached. Revoke one first.",
                            ACCESS_TOKENS_MAX);
 }
@@ -72,7 +72,7 @@ static void token_make(const struct access *access, const struct access_change *
 bool access_token_create(struct access *access, struct access_change *change,
                          const struct access_token_wish *wish, char text[ACCESS_TOKEN_TEXT])
 {
-    if (!access_may_change(change, API_VIEWER, NULL) ||
+    if (!access_may_change(change, API_VIEWER, nullptr) ||
         !check_wish(change->who, wish, &change->problem))
         return false;
     struct access_book *book = access_change_begin(access);
@@ -93,10 +93,10 @@ bool access_token_revoke(struct access *access, struct access_change *change, co
 {
     const struct access_token *token = access_token_find(access->book, id);
     const struct api_identity *who = change->who;
-    if (!access_may_change(change, API_VIEWER, NULL))
+    if (!access_may_change(change, API_VIEWER, nullptr))
         return false;
     // Without the role admin, tokens of other accounts look unknown.
-    if (token == NULL || (who->role < API_ADMIN && strcmp(token->owner, who->name) != 0))
+    if (token == nullptr || (who->role < API_ADMIN && strcmp(token->owner, who->name) != 0))
         return api_problem_set(
             &change->problem, 404, "id",
             "id: you have no token with this id. The id is the 16 hex digits after "
@@ -131,7 +131,7 @@ static const struct column account_columns[] = {
            .words = "viewer operator admin", .head = "role"),
     COLUMN("has_totp", account_row, has_totp, BOOL, "True if signing in needs a one-time code.",
            .head = "two-factor"),
-    COLUMN("created_at", account_row, created_at, TIME, NULL, .head = "created"),
+    COLUMN("created_at", account_row, created_at, TIME, nullptr, .head = "created"),
     COLUMN("sessions", account_row, sessions_count, COUNT, "Browser sessions that are signed in.",
            .head = "sessions"),
 };
@@ -168,10 +168,10 @@ static const struct column token_columns[] = {
            .words = "viewer operator admin", .head = "role"),
     COLUMN("owner", token_row, token.owner, TEXT,
            "Account that created it; \"local\" for the control socket.", .head = "created by"),
-    COLUMN("created_at", token_row, token.created_at, TIME, NULL),
+    COLUMN("created_at", token_row, token.created_at, TIME, nullptr),
     COLUMN("expires_at", token_row, token.expires_at, TIME, "When it expires; null: never.",
            .null = IF_ZERO, .head = "expires"),
-    COLUMN("is_expired", token_row, is_expired, BOOL, NULL),
+    COLUMN("is_expired", token_row, is_expired, BOOL, nullptr),
     COLUMN("used_at", token_row, token.used_at, TIME,
            "When it was used last; after a crash, up to an hour earlier. Null: no use is known.",
            .null = IF_ZERO, .head = "last used"),
@@ -185,7 +185,7 @@ static void put_tokens(struct sink *sink, const void *parent)
         const struct access_token *token = &list->access->book->tokens[i];
         struct token_row row = {*token, api_role_text(token->role),
                                 access_token_is_expired(token, list->now)};
-        if (list->owner == NULL || strcmp(token->owner, list->owner) == 0)
+        if (list->owner == nullptr || strcmp(token->owner, list->owner) == 0)
             SINK_PUT(sink, &row);
     }
 }
@@ -197,7 +197,7 @@ uint64_t access_tokens_mark(const struct access *access, const struct api_identi
     for (size_t i = 0; i < access->book->tokens_count; i++) {
         const struct access_token *token = &access->book->tokens[i];
         if (who->role == API_ADMIN || strcmp(token->owner, who->name) == 0)
-            mark += strtoull(token->id, NULL, 16) + (uint64_t)token->used_at +
+            mark += strtoull(token->id, nullptr, 16) + (uint64_t)token->used_at +
                     access_token_is_expired(token, now);
     }
     return mark;

@@ -32,7 +32,7 @@ uint64_t audit_next_number(const struct audit *audit)
 
 static bool fail(struct api_problem *problem, const struct audit *audit, int error)
 {
-    return api_problem_set(problem, 503, NULL,
+    return api_problem_set(problem, 503, nullptr,
                            "Nothing was changed: the audit log \"%.300s\" cannot be written (%s). "
                            "Free disk space or correct its permissions.",
                            audit->path, strerror(error));
@@ -76,20 +76,20 @@ static bool lines_previous(struct lines *lines, const char **line, size_t *size)
     if (lines->size == 0)
         return false;
     const char *before = memrchr(lines->text, '\n', lines->size);
-    *line = before == NULL ? lines->text : before + 1;
+    *line = before == nullptr ? lines->text : before + 1;
     *size = (size_t)(lines->text + lines->size - *line);
     lines->size -= *size;
     return true;
 }
 
-// Parses a line; NULL if it is damaged.
+// Parses a line; nullptr if it is damaged.
 static struct json *parse_line(const char *line, size_t size, uint64_t *number)
 {
     struct json *json = json_parse(line, size, LINE_TOKENS_MAX);
-    if (json != NULL && json_to_u64(json_get(json_root(json), "number"), number) && *number > 0)
+    if (json != nullptr && json_to_u64(json_get(json_root(json), "number"), number) && *number > 0)
         return json;
     json_free(json);
-    return NULL;
+    return nullptr;
 }
 
 // The number of the last line of a file; 0 if it has none.
@@ -100,10 +100,10 @@ static uint64_t last_number(const char *path, uint64_t size_max)
     const char *line;
     size_t size;
     uint64_t number = 0;
-    struct json *json = NULL;
-    while (json == NULL && lines_previous(&lines, &line, &size))
+    struct json *json = nullptr;
+    while (json == nullptr && lines_previous(&lines, &line, &size))
         json = parse_line(line, size, &number);
-    number = json == NULL ? 0 : number;
+    number = json == nullptr ? 0 : number;
     json_free(json);
     buffer_clear(&text);
     return number;
@@ -129,12 +129,12 @@ struct audit *audit_open(const char *path, uint64_t size_max, struct net_lane *w
     snprintf(audit->old_path, sizeof(audit->old_path), "%s.1", path);
     audit->size_max = size_max;
     audit->writer = writer;
-    pthread_mutex_init(&audit->mutex, NULL);
+    pthread_mutex_init(&audit->mutex, nullptr);
     if (!open_file(audit)) {
         error_set(error, "audit: cannot open \"%.300s\": %s; correct its permissions", path,
                   strerror(errno));
         audit_close(audit);
-        return NULL;
+        return nullptr;
     }
     uint64_t number = last_number(path, size_max + AUDIT_LINE_SIZE_MAX);
     if (number == 0)
@@ -145,7 +145,7 @@ struct audit *audit_open(const char *path, uint64_t size_max, struct net_lane *w
 
 void audit_close(struct audit *audit)
 {
-    if (audit == NULL)
+    if (audit == nullptr)
         return;
     if (audit->file >= 0)
         close(audit->file);
@@ -159,7 +159,7 @@ static void write_line(const struct audit_entry *entry, struct now now, struct b
     struct json_writer writer = json_begin_document(out);
     json_write_i64(&writer, "at", wall_seconds(now.wall));
     json_write_text(&writer, "who", entry->who->name);
-    json_write_text(&writer, "token", entry->who->token[0] == '\0' ? NULL : entry->who->token);
+    json_write_text(&writer, "token", entry->who->token[0] == '\0' ? nullptr : entry->who->token);
     json_write_text(&writer, "from", entry->who->address);
     json_write_text(&writer, "action", entry->action);
     json_write_text(&writer, "what", entry->what);
@@ -324,7 +324,7 @@ static const struct schema entry_schema = SCHEMA(audit_row, entry_columns);
 static const char *read_text(struct json_value entry, const char *name,
                              char out[AUDIT_LINE_SIZE_MAX])
 {
-    return json_to_text(json_get(entry, name), out, AUDIT_LINE_SIZE_MAX) ? out : NULL;
+    return json_to_text(json_get(entry, name), out, AUDIT_LINE_SIZE_MAX) ? out : nullptr;
 }
 
 static void put_entry(struct json_value entry, uint64_t number, struct sink *sink)
@@ -352,9 +352,9 @@ static void list_file(const char *path, uint64_t size_max, struct page *page, st
     while (page->next == 0 && lines_previous(&lines, &line, &size)) {
         uint64_t number;
         struct json *json = parse_line(line, size, &number);
-        if (json != NULL && number <= page->from && page->count == page->limit)
+        if (json != nullptr && number <= page->from && page->count == page->limit)
             page->next = number;
-        else if (json != NULL && number <= page->from) {
+        else if (json != nullptr && number <= page->from) {
             put_entry(json_root(json), number, sink);
             page->count++;
         }

@@ -27,12 +27,12 @@ struct audit_entry {
     const char *result; // "done", or a sentence
 };
 
-// Opens the log and continues its line numbers. NULL on error. size_max limits each file, normally
-// to AUDIT_SIZE_MAX. `writer` is the lane for audit_note, with its load in bytes. It is borrowed;
-// free it before audit_close.
+// Opens the log and continues its line numbers. nullptr on error. size_max limits each file,
+// normally to AUDIT_SIZE_MAX. `writer` is the lane for audit_note, with its load in bytes. It is
+// borrowed; free it before audit_close.
 struct audit *audit_open(const char *path, uint64_t size_max, struct net_lane *writer,
                          struct error *error);
-void audit_close(struct audit *audit); // NULL is allowed
+void audit_close(struct audit *audit); // nullptr is allowed
 uint64_t audit_next_number(const struct audit *audit);
 
 // Writes a line behind the queued ones and waits until it is on disk. False (503) if it could not

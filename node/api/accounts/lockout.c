@@ -119,9 +119,9 @@ int64_t lockout_wait_s(const struct lockout *lockout, const char *name, const ch
     int64_t of_name = 0, of_address = 0;
     ptrdiff_t i = address_find(lockout, address);
     uint8_t key[crypto_shorthash_BYTES];
-    if (name != NULL)
+    if (name != nullptr)
         known_key(lockout, name, address, key);
-    if (name != NULL && !is_known(lockout, key))
+    if (name != nullptr && !is_known(lockout, key))
         of_name = wait_s(&lockout->names[name_index(lockout, name)], now);
     if (i >= 0)
         of_address = wait_s(&lockout->addresses[i].record, now);
@@ -157,7 +157,7 @@ static bool address_wrong(struct lockout *lockout, const char *address, struct n
 bool lockout_wrong(struct lockout *lockout, const char *name, const char *address, struct now now)
 {
     bool is_locked = !is_everybodys(address) && address_wrong(lockout, address, now);
-    if (name != NULL &&
+    if (name != nullptr &&
         record_wrong(&lockout->names[name_index(lockout, name)], LOCKOUT_NAME_S, now))
         is_locked = true;
     return is_locked;

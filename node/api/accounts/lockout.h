@@ -25,9 +25,9 @@ struct lockout;
 
 // `env` is used only during the call.
 struct lockout *lockout_new(const struct env *env);
-void lockout_free(struct lockout *lockout); // NULL is allowed
+void lockout_free(struct lockout *lockout); // nullptr is allowed
 
-// Seconds until the next attempt is allowed; 0 if it is allowed now. Here and below, a NULL name
+// Seconds until the next attempt is allowed; 0 if it is allowed now. Here and below, a nullptr name
 // means that only the address counts.
 int64_t lockout_wait_s(const struct lockout *lockout, const char *name, const char *address,
                        struct now now);

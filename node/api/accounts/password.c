@@ -35,7 +35,7 @@ const char *password_wrong(const char *password)
         if ((unsigned char)*c < ' ' || *c == 0x7f)
             return "contains a control character";
     }
-    return NULL;
+    return nullptr;
 }
 
 bool password_hash_is_ours(const char *hash)

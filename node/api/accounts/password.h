@@ -21,7 +21,7 @@ struct password_job {
 // Runs on any thread. Wipes both passwords.
 void password_job_run(struct password_job *job);
 
-// NULL if the password is acceptable, else the reason: "has fewer than 10 characters".
+// nullptr if the password is acceptable, else the reason: "has fewer than 10 characters".
 const char *password_wrong(const char *password);
 // Whether the text is a hash with the algorithm and limits of the job.
 bool password_hash_is_ours(const char *hash);

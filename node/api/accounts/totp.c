@@ -18,7 +18,8 @@ void totp_code(const uint8_t secret[TOTP_SECRET_SIZE], int64_t step, char code[T
     unsigned size = 0;
     for (int i = 0; i < 8; i++)
         counter[i] = (uint8_t)((uint64_t)step >> (56 - 8 * i));
-    if (HMAC(EVP_sha1(), secret, TOTP_SECRET_SIZE, counter, sizeof(counter), mac, &size) == NULL ||
+    if (HMAC(EVP_sha1(), secret, TOTP_SECRET_SIZE, counter, sizeof(counter), mac, &size) ==
+            nullptr ||
         size != 20)
         abort(); // out of memory, or a library without SHA-1
     const uint8_t *at = mac + (mac[19] & 15);
@@ -66,7 +67,7 @@ bool totp_secret_read(const char *text, uint8_t secret[TOTP_SECRET_SIZE])
         return false;
     for (; *text != '\0'; text++) {
         const char *digit = strchr(base32, *text);
-        if (digit == NULL)
+        if (digit == nullptr)
             return false;
         bits = bits << 5 | (uint32_t)(digit - base32);
         bits_count += 5;

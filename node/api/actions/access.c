@@ -11,10 +11,10 @@
     "hash", API_NAME, .min = 1, .max = PASSWORD_HASH_SIZE - 1,                                     \
         .meaning = "Password hash (argon2id).", .is_required = true
 
-static const struct column name_columns[] = {COLUMN("name", api_value, text, TEXT, NULL)};
+static const struct column name_columns[] = {COLUMN("name", api_value, text, TEXT, nullptr)};
 const struct schema access_name_schema = SCHEMA(api_value, name_columns);
 
-static const struct column id_columns[] = {COLUMN("id", api_value, text, TEXT, NULL)};
+static const struct column id_columns[] = {COLUMN("id", api_value, text, TEXT, nullptr)};
 const struct schema access_id_schema = SCHEMA(api_value, id_columns);
 
 static enum api_role role_of(const struct api_value *value)
@@ -28,10 +28,10 @@ static bool put_list(struct access_call *call, struct sink *answer)
 {
     const struct api_identity *who = call->task.change.who;
     struct access_list list = {call->task.access, call->task.change.now,
-                               who->role < API_ADMIN ? who->name : NULL};
+                               who->role < API_ADMIN ? who->name : nullptr};
     // A token may have a lower role than its owner, so it does not get the owner's list.
-    if (list.owner != NULL && who->token[0] != '\0')
-        return api_problem_set(&call->task.change.problem, 403, NULL,
+    if (list.owner != nullptr && who->token[0] != '\0')
+        return api_problem_set(&call->task.change.problem, 403, nullptr,
                                "A token needs the role admin to list tokens.");
     SINK_PUT(answer, &list);
     return true;
@@ -76,7 +76,7 @@ struct totp_row {
 };
 
 static const struct column totp_columns[] = {
-    COLUMN("name", totp_row, name, TEXT, NULL),
+    COLUMN("name", totp_row, name, TEXT, nullptr),
     COLUMN("is_in_force", totp_row, is_in_force, BOOL,
            "True if signing in needs a one-time code from now on."),
     COLUMN("secret", totp_row, secret, TEXT, "New secret in base32; missing when a code was sent.",
@@ -165,7 +165,7 @@ static void read_page(void *files, struct net_call *)
 {
     struct audit_page *page = files;
     struct json_writer writer = json_writer_init(&page->document);
-    struct sink sink = api_answer_begin(page->route, page->now, &writer, NULL);
+    struct sink sink = api_answer_begin(page->route, page->now, &writer, nullptr);
     audit_list(page->audit, page->from, page->limit, &sink);
     json_end_object(&writer);
 }
@@ -283,7 +283,7 @@ static const struct access_action actions[] = {
 
 const struct api_route *access_action_route(size_t i)
 {
-    return i < sizeof(actions) / sizeof(actions[0]) ? &actions[i].route : NULL;
+    return i < sizeof(actions) / sizeof(actions[0]) ? &actions[i].route : nullptr;
 }
 
 static bool write_answer(struct access_task *task)
@@ -292,11 +292,11 @@ static bool write_answer(struct access_task *task)
     struct json_writer writer = json_writer_init(&task->document);
     const struct access_action *action = call->action;
     const char *name = call->values[0].text;
-    struct sink sink = api_answer_begin(&action->route, task->change.now, &writer, NULL);
-    if (action->change != NULL)
+    struct sink sink = api_answer_begin(&action->route, task->change.now, &writer, nullptr);
+    if (action->change != nullptr)
         SINK_PUT(&sink, &call->values[0]);
-    if (action->change != NULL ? !action->change(task->access, &task->change, name)
-                               : !action->run(call, &sink))
+    if (action->change != nullptr ? !action->change(task->access, &task->change, name)
+                                  : !action->run(call, &sink))
         return false;
     json_end_object(&writer);
     return true;
@@ -313,7 +313,7 @@ struct access_call *access_call_new(const struct access_action *action,
 void access_call_run(struct access *access, struct access_call *call)
 {
     call->task.check = write_answer;
-    if (call->action->run == NULL && call->action->change == NULL)
+    if (call->action->run == nullptr && call->action->change == nullptr)
         list_audit(access, call);
     access_task_run(access, &call->task);
 }
@@ -329,5 +329,5 @@ struct access_call *access_call_read(struct json_value line, struct now now)
                                   &call->task.change.problem);
         return call;
     }
-    return NULL;
+    return nullptr;
 }

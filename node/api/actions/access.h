@@ -15,7 +15,7 @@ struct access_call {
 
 struct access_action {
     struct api_route route; // has the minimum role; accounts/access.h checks the other rights
-    // Plans the change and puts the row of the answer. False with the change's problem. NULL for
+    // Plans the change and puts the row of the answer. False with the change's problem. nullptr for
     // the list of the audit log, which is read on another thread.
     bool (*run)(struct access_call *call, struct sink *answer);
     // Alternative to `run`: changes the object named by the first parameter. The answer repeats
@@ -43,7 +43,7 @@ struct access_call *access_call_new(const struct access_action *action,
 void access_call_run(struct access *access, struct access_call *call);
 
 // The call for a request {"command": name, ...} of the control socket, with the problem if its
-// members are wrong. NULL if the command is not in this table.
+// members are wrong. nullptr if the command is not in this table.
 struct access_call *access_call_read(struct json_value line, struct now now);
 
 #endif

@@ -36,7 +36,8 @@ static void apply(struct operation *operation)
     const struct api_route *route = &operation->action->route;
     const struct node_core *core = operation->actions->core;
     operation->writer = json_writer_init(&operation->task.document);
-    struct sink sink = api_answer_begin(route, net_loop_now(core->loop), &operation->writer, NULL);
+    struct sink sink =
+        api_answer_begin(route, net_loop_now(core->loop), &operation->writer, nullptr);
     uint64_t changes_count = core->store->changes_count;
     operation->action->apply(operation, &sink);
     if (core->store->changes_count != changes_count)
@@ -72,9 +73,9 @@ static bool check(struct access_task *task)
         apply(operation);
         return true;
     }
-    (action->describe != NULL ? action->describe : write_what)(operation, what);
-    if (action->check == NULL || action->check(operation))
-        return access_change_plan(&task->change, NULL, action->route.name, what);
+    (action->describe != nullptr ? action->describe : write_what)(operation, what);
+    if (action->check == nullptr || action->check(operation))
+        return access_change_plan(&task->change, nullptr, action->route.name, what);
     struct error result = task->change.problem.detail;
     error_prefix(&result, "refused: ");
     struct audit_entry entry = {&task->who, action->route.name, what, result.text};
@@ -118,9 +119,9 @@ void operation_run(struct operation *operation)
 {
     const struct action *action = operation->action;
     // A task that already has a problem is still queued, and is refused at its turn.
-    if (action->prepare != NULL && operation->task.change.problem.status == 0)
+    if (action->prepare != nullptr && operation->task.change.problem.status == 0)
         action->prepare(operation);
-    if (action->begin != NULL && operation->task.change.problem.status == 0)
+    if (action->begin != nullptr && operation->task.change.problem.status == 0)
         action->begin(operation);
     else
         access_task_run(operation->actions->access, &operation->task);
@@ -131,8 +132,9 @@ static bool answer_operation(struct node_actions *actions, const char *name, str
 {
     const struct action *action = action_find(name);
     struct api_identity owner = access_local();
-    struct operation *operation = action == NULL ? NULL : operation_new(actions, action, &owner);
-    if (operation == NULL)
+    struct operation *operation =
+        action == nullptr ? nullptr : operation_new(actions, action, &owner);
+    if (operation == nullptr)
         return false;
     (void)api_route_read_line(&action->route, line, operation->values,
                               &operation->task.change.problem);
@@ -146,7 +148,7 @@ static bool answer_call(const struct node_actions *actions, struct json_value li
                         const struct access_caller *caller)
 {
     struct access_call *call = access_call_read(line, net_loop_now(actions->core->loop));
-    if (call == NULL)
+    if (call == nullptr)
         return false;
     call->task.caller = *caller;
     access_call_run(actions->access, call);
@@ -159,8 +161,8 @@ bool action_answer(struct node_actions *actions, const char *line, size_t size,
     char name[64];
     bool is_ours = false;
     struct json *json = json_parse(line, size, LINE_TOKENS);
-    struct json_value root = json == NULL ? (struct json_value){} : json_root(json);
-    if (actions->access != NULL && json_to_text(json_get(root, "command"), name, sizeof(name)))
+    struct json_value root = json == nullptr ? (struct json_value){} : json_root(json);
+    if (actions->access != nullptr && json_to_text(json_get(root, "command"), name, sizeof(name)))
         is_ours = answer_operation(actions, name, root, (struct text_span){line, size}, caller) ||
                   answer_call(actions, root, caller) || backup_answer(actions, name, caller);
     json_free(json);
@@ -171,9 +173,9 @@ const char *action_restart_refusal(const struct node_actions *actions)
 {
     if (actions->core->is_stopping)
         return "Nothing was changed: the node is stopping.";
-    if (actions->upgrade->attempt != NULL || actions->copy_ticket != 0)
+    if (actions->upgrade->attempt != nullptr || actions->copy_ticket != 0)
         return "An upgrade or a backup is in progress. Try again when it has ended.";
-    return NULL;
+    return nullptr;
 }
 
 static void on_reloaded(struct access_task *task)

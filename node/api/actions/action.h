@@ -34,12 +34,12 @@ struct node_actions {
     // State
     int argc; // arguments of the program, for a reload
     const char *const *argv;
-    struct store_copy *copy;        // store copy for backup.h; NULL: none, or a part is being read
-    struct backup_archive *archive; // tar file of a download; NULL: none, or being read
+    struct store_copy *copy; // store copy for backup.h; nullptr: none, or a part is being read
+    struct backup_archive *archive; // tar file of a download; nullptr: none, or being read
     uint64_t copy_ticket;           // identifies the client that makes the backup
     uint64_t copy_damaged;          // records and pages that the last backup has found damaged
-    struct net_lane *tests;         // runs the tests of settings; NULL before the first test
-    struct access_task *changing;   // the task that is changing settings, or NULL
+    struct net_lane *tests;         // runs the tests of settings; nullptr before the first test
+    struct access_task *changing;   // the task that is changing settings, or nullptr
     struct mono_time first_node_at; // the earliest next attempt of action_end_first_node
 };
 
@@ -49,13 +49,13 @@ struct action {
     bool is_for_miners;     // a ban of miners, not of peers
     bool is_notice;         // changes nothing, so no log has a line about it
     const struct settings_card *card;
-    // Does what must precede the task, and then runs it. NULL: the task runs at once.
+    // Does what must precede the task, and then runs it. nullptr: the task runs at once.
     void (*begin)(struct operation *operation);
-    // Writes the details for the logs. NULL: the parameters.
+    // Writes the details for the logs. nullptr: the parameters.
     void (*describe)(const struct operation *operation, char what[ACCESS_WHAT_SIZE]);
-    // Sets the files that the task reads, or a problem. NULL: it reads none.
+    // Sets the files that the task reads, or a problem. nullptr: it reads none.
     void (*prepare)(struct operation *operation);
-    // Whether the action is possible now; false with the problem. NULL: always.
+    // Whether the action is possible now; false with the problem. nullptr: always.
     bool (*check)(struct operation *operation);
     // Executes the action and puts the row of the answer.
     void (*apply)(struct operation *operation, struct sink *answer);
@@ -70,11 +70,11 @@ struct operation {
     struct json_writer writer; // of task.document
     // Valid until operation_run returns.
     struct text_span body;              // the JSON object with the parameters
-    const struct http_request *request; // NULL on the control socket
+    const struct http_request *request; // nullptr on the control socket
 };
 
 api_route_list action_route;
-// NULL if there is no action of this name.
+// nullptr if there is no action of this name.
 const struct action *action_find(const char *name);
 
 // An operation without values. Free it with access_task_free if it does not run.
@@ -94,7 +94,7 @@ void action_end_first_node(struct node_actions *actions, struct now now);
 // Gives up a test of settings that is in progress. Call it before access_close.
 void action_end_tests(struct node_actions *actions);
 
-// Why the node cannot restart itself now, as a sentence; NULL if it can.
+// Why the node cannot restart itself now, as a sentence; nullptr if it can.
 const char *action_restart_refusal(const struct node_actions *actions);
 
 // Executes config/reload for SIGHUP and logs the result.

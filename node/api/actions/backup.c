@@ -23,7 +23,7 @@ struct backup_task {
 // A part of the store, read on another thread, which owns it meanwhile.
 struct backup_part {
     struct store_copy *copy;
-    struct backup_archive *archive; // of a download; NULL on the control socket
+    struct backup_archive *archive; // of a download; nullptr on the control socket
     enum store_copy_part state;
     struct buffer entries, document;
     struct json_writer writer; // into the document
@@ -46,7 +46,7 @@ static void end_document(struct backup_part *part)
 static void read_part(void *files, struct net_call *)
 {
     struct backup_part *part = files;
-    if (part->archive != NULL) {
+    if (part->archive != nullptr) {
         part->state = backup_archive_next(part->archive, part->copy, &part->document);
         return;
     }
@@ -82,7 +82,7 @@ static bool check_damage(struct node_actions *actions, const struct store_copy *
                   LOG_TEXT("lost", loss.text),
                   LOG_TEXT("what_to_do", "keep your earlier backups, and check the disk"));
     return actions->copy_damaged <= known ||
-           api_problem_set(problem, 503, NULL,
+           api_problem_set(problem, 503, nullptr,
                            "The disk has damaged the store, so the backup would lack records (%s). "
                            "Keep your earlier backups, and check the disk. Repeat the backup to "
                            "save the rest.",
@@ -95,15 +95,15 @@ static bool check(struct access_task *task)
     struct backup_part *part = task->files;
     struct api_problem *problem = &task->change.problem;
     if (part->state == STORE_COPY_SLOW)
-        return api_problem_set(problem, 503, NULL,
+        return api_problem_set(problem, 503, nullptr,
                                "The backup is too slow: the node has stored more than 64 MB since "
                                "the last part. Try again when the machine has less to do, or use a "
                                "faster disk or connection.");
     if (part->state == STORE_COPY_FAILED)
-        return api_problem_set(problem, 503, NULL,
+        return api_problem_set(problem, 503, nullptr,
                                "The store cannot be read: check the disk of the data directory.");
     if (part->entries.failed || part->document.failed)
-        return api_problem_set(problem, 503, NULL,
+        return api_problem_set(problem, 503, nullptr,
                                "The configuration or a record is too large for a backup.");
     if (part->state == STORE_COPY_LAST && !check_damage(actions, part->copy, problem))
         return false;
@@ -113,12 +113,12 @@ static bool check(struct access_task *task)
     if (part->state == STORE_COPY_MORE && actions->copy_ticket == task->caller.ticket) {
         actions->copy = part->copy;
         actions->archive = part->archive;
-        part->copy = NULL;
-        part->archive = NULL;
+        part->copy = nullptr;
+        part->archive = nullptr;
     }
     task->change.may_stay_unsaved = true;
     return !((struct backup_task *)task)->is_first ||
-           access_change_plan(&task->change, NULL, "backup", "");
+           access_change_plan(&task->change, nullptr, "backup", "");
 }
 
 // A text that is cut short fails the whole document.
@@ -144,20 +144,20 @@ static struct backup_part *make_part(struct node_actions *actions, bool is_first
 {
     struct backup_part *part = memory_new(1, sizeof(*part));
     part->copy = actions->copy;
-    actions->copy = NULL;
+    actions->copy = nullptr;
     part->archive = actions->archive;
-    actions->archive = NULL;
+    actions->archive = nullptr;
     // Allocate the buffers here: memory allocated by the reading thread would stay in that thread's
     // malloc arena.
     part->entries = buffer_init(DOCUMENT_SIZE_MAX);
     part->document =
-        buffer_init(part->archive != NULL ? BACKUP_ARCHIVE_PIECE_MAX : DOCUMENT_SIZE_MAX);
+        buffer_init(part->archive != nullptr ? BACKUP_ARCHIVE_PIECE_MAX : DOCUMENT_SIZE_MAX);
     (void)buffer_reserve(&part->document, ENTRIES_BYTES * 3 / 2);
-    if (part->archive != NULL)
+    if (part->archive != nullptr)
         return part;
     (void)buffer_reserve(&part->entries, ENTRIES_BYTES);
     part->writer = json_writer_init(&part->document);
-    json_begin_object(&part->writer, NULL);
+    json_begin_object(&part->writer, nullptr);
     json_write_text(&part->writer, "document", is_first ? "backup/begin" : "backup/next");
     if (is_first)
         write_files(actions, &part->writer);
@@ -169,19 +169,19 @@ void backup_end(struct node_actions *actions, uint64_t ticket)
     if (actions->copy_ticket != ticket)
         return;
     store_copy_end(actions->copy);
-    actions->copy = NULL;
+    actions->copy = nullptr;
     backup_archive_free(actions->archive);
-    actions->archive = NULL;
+    actions->archive = nullptr;
     actions->copy_ticket = 0;
 }
 
 static void plan_part(struct backup_task *task)
 {
     struct node_actions *actions = task->actions;
-    if (actions->copy == NULL || actions->copy_ticket != task->task.caller.ticket) {
-        api_problem_set(&task->task.change.problem, 409, NULL,
+    if (actions->copy == nullptr || actions->copy_ticket != task->task.caller.ticket) {
+        api_problem_set(&task->task.change.problem, 409, nullptr,
                         "%s is in progress. Try again when it has ended.",
-                        actions->upgrade->attempt != NULL ? "An upgrade" : "Another backup");
+                        actions->upgrade->attempt != nullptr ? "An upgrade" : "Another backup");
         return;
     }
     task->task.read = read_part;
@@ -195,7 +195,7 @@ static bool prepare_copy(struct access_task *base)
 {
     struct backup_task *task = (struct backup_task *)base;
     struct node_actions *actions = task->actions;
-    if (actions->copy_ticket == base->caller.ticket && actions->upgrade->attempt == NULL) {
+    if (actions->copy_ticket == base->caller.ticket && actions->upgrade->attempt == nullptr) {
         if (!upgrade_save(actions->mining, &task->saved))
             return false;
         store_copy_end(actions->copy);
@@ -218,7 +218,7 @@ static void run(struct node_actions *actions, const struct api_identity *who,
     task->is_first = is_first;
     task->is_download = is_download;
     // No backup begins during an upgrade, which will end this process.
-    if (is_first && actions->upgrade->attempt == NULL &&
+    if (is_first && actions->upgrade->attempt == nullptr &&
         (actions->copy_ticket == 0 || actions->copy_ticket == caller->ticket)) {
         actions->copy_ticket = caller->ticket;
         task->task.prepare = prepare_copy;
@@ -247,5 +247,5 @@ void backup_download(struct node_actions *actions, const struct api_identity *wh
 
 bool backup_has_more(const struct node_actions *actions)
 {
-    return actions->copy != NULL;
+    return actions->copy != nullptr;
 }

@@ -39,7 +39,7 @@ static void write_zeros(struct buffer *out, size_t size)
     write_bytes(out, zeros, size);
 }
 
-// Unpacked files are for their owner only. `name` NULL: the folder itself.
+// Unpacked files are for their owner only. `name` nullptr: the folder itself.
 static void write_header(const struct backup_archive *archive, const char *name, size_t size,
                          struct buffer *out)
 {
@@ -50,7 +50,7 @@ static void write_header(const struct backup_archive *archive, const char *name,
                                 .type = '5',
                                 .magic = "ustar",
                                 .version = {'0', '0'}};
-    if (name != NULL) {
+    if (name != nullptr) {
         snprintf(header.prefix, sizeof(header.prefix), BACKUP_ARCHIVE_FOLDER);
         memset(header.name, 0, sizeof(header.name));
         memcpy(header.name, name, strlen(name));
@@ -83,11 +83,11 @@ static void write_file(struct backup_archive *archive, const char *name, struct 
 static bool write_beginning(struct backup_archive *archive, struct buffer *out)
 {
     DIR *folder = opendir(archive->data);
-    bool is_listed = folder != NULL && backup_files_list(folder, &archive->small);
-    if (folder != NULL)
+    bool is_listed = folder != nullptr && backup_files_list(folder, &archive->small);
+    if (folder != nullptr)
         closedir(folder);
     archive->has_begun = true;
-    write_header(archive, NULL, 0, out);
+    write_header(archive, nullptr, 0, out);
     write_file(archive, CONFIG_SETUP_FILE, out);
     pool_write_text(&archive->pool, &archive->content);
     write_file(archive, BACKUP_POOL, out);
@@ -160,7 +160,7 @@ struct backup_archive *backup_archive_new(const struct config *config, const str
 
 void backup_archive_free(struct backup_archive *archive)
 {
-    if (archive == NULL)
+    if (archive == nullptr)
         return;
     secret_clear(&archive->content);
     backup_files_clear(&archive->small);

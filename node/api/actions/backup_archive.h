@@ -29,7 +29,7 @@ struct backup_archive;
 // Copies what it needs of its arguments.
 struct backup_archive *backup_archive_new(const struct config *config, const struct pool *pool,
                                           struct wall_time now);
-void backup_archive_free(struct backup_archive *archive); // accepts NULL
+void backup_archive_free(struct backup_archive *archive); // accepts nullptr
 // Appends the next piece. Blocks on the disk; any thread may call this, one at a time.
 enum store_copy_part backup_archive_next(struct backup_archive *archive, struct store_copy *copy,
                                          struct buffer *out);

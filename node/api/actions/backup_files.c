@@ -33,7 +33,7 @@ const struct backup_file *backup_files_find(const struct backup_files *files, co
         if (strcmp(files->items[i].name, name) == 0)
             return &files->items[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 void backup_files_clear(struct backup_files *files)
@@ -53,7 +53,7 @@ const char *backup_node_file(size_t index)
                                         BACKUP_LOCKOUTS,
                                         V2_SERVER_KEY_FILE_NAME,
                                         V2_CERTIFICATE_FILE_NAME};
-    return index < sizeof(names) / sizeof(names[0]) ? names[index] : NULL;
+    return index < sizeof(names) / sizeof(names[0]) ? names[index] : nullptr;
 }
 
 // Lock files and unfinished files are left out, as are names that BACKUP_DOCUMENT cannot hold as
@@ -61,7 +61,7 @@ const char *backup_node_file(size_t index)
 bool backup_is_file_name(const char *name)
 {
     size_t size = strlen(name);
-    if (strchr(name, '/') != NULL)
+    if (strchr(name, '/') != nullptr)
         return strcmp(name, BACKUP_STORE) == 0;
     return size > 0 && size < BACKUP_NAME_SIZE && strcmp(name, ".") != 0 &&
            strcmp(name, "..") != 0 && json_text_is_plain(name, size) &&
@@ -94,7 +94,7 @@ static bool is_listed(int folder, const char *name)
 {
     struct stat status;
     int flags = AT_SYMLINK_NOFOLLOW;
-    for (size_t i = 0; backup_node_file(i) != NULL; i++)
+    for (size_t i = 0; backup_node_file(i) != nullptr; i++)
         flags = strcmp(name, backup_node_file(i)) == 0 ? 0 : flags;
     return backup_is_file_name(name) && !backup_is_part(name) && strcmp(name, BACKUP_POOL) != 0 &&
            strcmp(name, CONFIG_SETUP_FILE) != 0 && !backup_is_left_out(name) &&
@@ -105,7 +105,7 @@ static bool is_listed(int folder, const char *name)
 bool backup_files_list(DIR *folder, struct backup_files *files)
 {
     const struct dirent *entry;
-    for (errno = 0; (entry = readdir(folder)) != NULL; errno = 0) {
+    for (errno = 0; (entry = readdir(folder)) != nullptr; errno = 0) {
         if (is_listed(dirfd(folder), entry->d_name))
             backup_files_add(files, entry->d_name);
     }
@@ -128,7 +128,7 @@ void backup_files_write(const char *folder, const struct pool *pool, uint32_t sc
 {
     struct json_writer writer = json_begin_document(out);
     json_write_text(&writer, "document", "backup");
-    json_write_i64(&writer, "now", wall_seconds(net_wall_clock(NULL)));
+    json_write_i64(&writer, "now", wall_seconds(net_wall_clock(nullptr)));
     json_write_text(&writer, "version", SHOAL_VERSION);
     json_write_u64(&writer, "schema", schema);
     json_write_text(&writer, "pool", pool->name);
@@ -140,7 +140,7 @@ void backup_files_write(const char *folder, const struct pool *pool, uint32_t sc
     json_begin_array(&writer, "files");
     for (size_t i = 0; i < files->count; i++) {
         const struct backup_file *file = &files->items[i];
-        json_begin_object(&writer, NULL);
+        json_begin_object(&writer, nullptr);
         json_write_text(&writer, "name", file->name);
         json_write_u64(&writer, "bytes", file->bytes);
         json_write_hex(&writer, "sha256", file->sha256.bytes, sizeof(file->sha256.bytes));

@@ -44,7 +44,7 @@ struct backup_file *backup_files_add(struct backup_files *files, const char *nam
 const struct backup_file *backup_files_find(const struct backup_files *files, const char *name);
 void backup_files_clear(struct backup_files *files);
 
-// The small files that a node writes to its data directory. NULL after the last one.
+// The small files that a node writes to its data directory. nullptr after the last one.
 const char *backup_node_file(size_t index);
 // True if a backup may have a file of this name.
 bool backup_is_file_name(const char *name);

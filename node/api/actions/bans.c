@@ -33,8 +33,8 @@ static bool read_address(struct operation *operation, struct ip *address)
 static struct network *network_of(struct operation *operation)
 {
     struct swarm_view view = swarm_view(operation->actions->mining->swarm);
-    if (view.network == NULL)
-        api_problem_set(&operation->task.change.problem, 503, NULL,
+    if (view.network == nullptr)
+        api_problem_set(&operation->task.change.problem, 503, nullptr,
                         "The peer network has not started yet. Try again in a few seconds.");
     return view.network;
 }
@@ -43,7 +43,7 @@ static bool check_ban(struct operation *operation)
 {
     struct ip address;
     return read_address(operation, &address) &&
-           (operation->action->is_for_miners || network_of(operation) != NULL);
+           (operation->action->is_for_miners || network_of(operation) != nullptr);
 }
 
 struct ban_answer {
@@ -53,7 +53,7 @@ struct ban_answer {
 };
 
 static const struct column ban_columns[] = {
-    COLUMN("address", ban_answer, address, TEXT, NULL),
+    COLUMN("address", ban_answer, address, TEXT, nullptr),
     COLUMN("until", ban_answer, until, TIME, "When the ban ends."),
 };
 static const struct schema ban_schema = SCHEMA(ban_answer, ban_columns);
@@ -128,11 +128,11 @@ static bool check_unban(struct operation *operation)
 {
     const struct node_actions *actions = operation->actions;
     bool is_for_miners = operation->action->is_for_miners;
-    struct network *network = is_for_miners ? NULL : network_of(operation);
+    struct network *network = is_for_miners ? nullptr : network_of(operation);
     struct ip address, banned;
     struct mono_time until;
     size_t cursor = 0;
-    if ((!is_for_miners && network == NULL) || !read_address(operation, &address))
+    if ((!is_for_miners && network == nullptr) || !read_address(operation, &address))
         return false;
     bool is_banned = is_for_miners && stratum_is_banned(actions->mining->miners.stratum, &address,
                                                         net_loop_now(actions->core->loop));
@@ -150,8 +150,8 @@ struct unban_answer {
 };
 
 static const struct column unban_columns[] = {
-    COLUMN("address", unban_answer, address, TEXT, NULL),
-    COLUMN("was_banned", unban_answer, was_banned, BOOL, NULL),
+    COLUMN("address", unban_answer, address, TEXT, nullptr),
+    COLUMN("was_banned", unban_answer, was_banned, BOOL, nullptr),
 };
 static const struct schema unban_schema = SCHEMA(unban_answer, unban_columns);
 

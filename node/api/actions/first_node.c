@@ -31,7 +31,7 @@ static void on_saved(struct access_task *task)
     const struct ending *ending = task->files;
     const struct error *error =
         task->change.problem.status != 0 ? &task->change.problem.detail : &ending->error;
-    actions->changing = NULL;
+    actions->changing = nullptr;
     if (error_is_set(error)) {
         log_event(actions->core->log, LOG_WARN, "config", "end of first-node not saved",
                   LOG_TEXT("reason", error->text));
@@ -43,8 +43,8 @@ static void on_saved(struct access_task *task)
 
 void action_end_first_node(struct node_actions *actions, struct now now)
 {
-    if (!swarm_has_outdated_first_node(actions->mining->swarm) || actions->changing != NULL ||
-        action_restart_refusal(actions) != NULL || !mono_is_due(actions->first_node_at, now))
+    if (!swarm_has_outdated_first_node(actions->mining->swarm) || actions->changing != nullptr ||
+        action_restart_refusal(actions) != nullptr || !mono_is_due(actions->first_node_at, now))
         return;
     const struct api_identity who = access_local();
     struct ending *ending = memory_new(1, sizeof(*ending));
@@ -76,7 +76,7 @@ static bool turns_on(const struct operation *operation)
 static bool check(struct operation *operation)
 {
     const struct node_actions *actions = operation->actions;
-    const char *refusal = NULL;
+    const char *refusal = nullptr;
     if (actions->core->is_built_in)
         refusal = "A public pool has no first node.";
     else if (config_is_site(actions->config) && actions->config->is_first_node &&
@@ -84,8 +84,8 @@ static bool check(struct operation *operation)
         refusal = "At a site, First node is a setting. Turn it off where you have set it.";
     else if (turns_on(operation) && swarm_has_synced_peer(actions->mining->swarm))
         refusal = "Another member is connected, so the node already mines for the pool.";
-    return refusal == NULL ||
-           api_problem_set(&operation->task.change.problem, 409, NULL, "%s", refusal);
+    return refusal == nullptr ||
+           api_problem_set(&operation->task.change.problem, 409, nullptr, "%s", refusal);
 }
 
 static void apply(struct operation *operation, struct sink *answer)

@@ -13,14 +13,14 @@
 static void set_identity(struct http_port *port, struct tls_identity *identity)
 {
     struct tls_identity *old = port->identity;
-    port->identity = identity == NULL ? NULL : tls_identity_ref(identity);
+    port->identity = identity == nullptr ? nullptr : tls_identity_ref(identity);
     tls_identity_unref(old);
     miners_set_certificate(port->miners, identity);
 }
 
 bool http_port_open(struct http_port *port, struct error *error)
 {
-    struct certificate_files files = {.identity = NULL};
+    struct certificate_files files = {.identity = nullptr};
     certificate_files_read(&files, port->config);
     bool is_right = http_port_set_certificate(port, &files, error);
     certificate_files_clear(&files);
@@ -30,7 +30,7 @@ bool http_port_open(struct http_port *port, struct error *error)
 void http_port_close(struct http_port *port)
 {
     http_port_end_change(port);
-    set_identity(port, NULL);
+    set_identity(port, nullptr);
 }
 
 bool http_port_set_certificate(struct http_port *port, const struct certificate_files *files,
@@ -40,7 +40,7 @@ bool http_port_set_certificate(struct http_port *port, const struct certificate_
     if (error_is_set(&files->error))
         return false;
     set_identity(port, files->identity);
-    if (port->http != NULL && files->identity != NULL)
+    if (port->http != nullptr && files->identity != nullptr)
         http_server_renew(port->http, files->identity);
     return true;
 }
@@ -49,7 +49,7 @@ bool http_port_set_certificate(struct http_port *port, const struct certificate_
 static const char *number_of(const char *address)
 {
     const char *colon = strrchr(address, ':');
-    return colon == NULL ? "" : colon;
+    return colon == nullptr ? "" : colon;
 }
 
 // Tests whether the configured port is free. A port that the running server uses cannot be tested,
@@ -64,24 +64,24 @@ static bool is_free(const struct http_port *port, const struct config *running, 
     struct net_listen_options options = {.address = address, .log = port->log};
     struct net_listener *listener = net_listener_open(port->loop, &options, &reason);
     net_listener_close(listener);
-    if (listener == NULL)
+    if (listener == nullptr)
         *error = reason;
-    return listener != NULL;
+    return listener != nullptr;
 }
 
 bool http_port_begin_change(struct http_port *port, const struct config *before,
                             const struct certificate_files *files, struct error *error)
 {
-    const struct config *running = port->change == NULL ? before : &port->change->config_before;
+    const struct config *running = port->change == nullptr ? before : &port->change->config_before;
     *error = files->error;
     if (error_is_set(&files->error) || !is_free(port, running, error))
         return false;
     // A change that is already waiting will use the current configuration.
-    if (port->change == NULL) {
+    if (port->change == nullptr) {
         port->change = memory_new(1, sizeof(*port->change));
         port->change->due = mono_after(net_loop_now(port->loop).mono, CHANGE_AFTER_MS);
         port->change->config_before = *before;
-        if (port->identity != NULL)
+        if (port->identity != nullptr)
             port->change->identity_before = tls_identity_ref(port->identity);
     }
     set_identity(port, files->identity);
@@ -96,10 +96,10 @@ void http_port_undo_change(struct http_port *port)
 
 void http_port_end_change(struct http_port *port)
 {
-    if (port->change == NULL)
+    if (port->change == nullptr)
         return;
     tls_identity_unref(port->change->identity_before);
     explicit_bzero(&port->change->config_before, sizeof(port->change->config_before));
     free(port->change);
-    port->change = NULL;
+    port->change = nullptr;
 }

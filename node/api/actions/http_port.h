@@ -26,10 +26,10 @@ struct http_port {
     struct net_loop *loop;
     struct log *log;
     struct node_miners *miners; // their TLS port uses the same certificate
-    struct http_server *http;   // set by the server while it listens; else NULL
+    struct http_server *http;   // set by the server while it listens; else nullptr
     // State
-    struct tls_identity *identity;   // NULL without TLS
-    struct http_port_change *change; // NULL: none
+    struct tls_identity *identity;   // nullptr without TLS
+    struct http_port_change *change; // nullptr: none
 };
 
 // Reads the configured certificate, if there is one.

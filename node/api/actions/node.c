@@ -12,7 +12,7 @@ static const struct api_parameter level_parameters[] = {
 };
 
 static const struct column level_columns[] = {
-    COLUMN("level", api_value, text, TEXT, NULL),
+    COLUMN("level", api_value, text, TEXT, nullptr),
 };
 static const struct schema level_schema = SCHEMA(api_value, level_columns);
 
@@ -55,7 +55,7 @@ static void check_new_block(struct operation *operation, struct sink *)
                                         actions->mining->coins[COIN_AUX].daemons.backend};
     struct hash256 hash;
     for (size_t i = 0; i < 2 && hash_from_display(&hash, operation->values[0].text); i++) {
-        if (backends[i] != NULL)
+        if (backends[i] != nullptr)
             backend_check_tip(backends[i], &hash);
     }
 }
@@ -78,7 +78,7 @@ const struct action action_new_block = {
 static bool check_drain(struct operation *operation)
 {
     return !operation->actions->mining->work.facts.is_drained ||
-           api_problem_set(&operation->task.change.problem, 409, NULL,
+           api_problem_set(&operation->task.change.problem, 409, nullptr,
                            "The node is already drained.");
 }
 
@@ -88,7 +88,7 @@ struct drain_row {
 };
 
 static const struct column undrain_columns[] = {
-    COLUMN("is_drained", drain_row, is_drained, BOOL, NULL),
+    COLUMN("is_drained", drain_row, is_drained, BOOL, nullptr),
 };
 static const struct schema undrain_schema = SCHEMA(drain_row, undrain_columns);
 
@@ -124,7 +124,8 @@ const struct action action_drain = {
 static bool check_undrain(struct operation *operation)
 {
     return operation->actions->mining->work.facts.is_drained ||
-           api_problem_set(&operation->task.change.problem, 409, NULL, "The node is not drained.");
+           api_problem_set(&operation->task.change.problem, 409, nullptr,
+                           "The node is not drained.");
 }
 
 static void undrain(struct operation *operation, struct sink *answer)
@@ -147,7 +148,7 @@ const struct action action_undrain = {
 };
 
 static const struct column rejoin_columns[] = {
-    COLUMN("is_resting", view_credit, is_resting, BOOL, NULL),
+    COLUMN("is_resting", view_credit, is_resting, BOOL, nullptr),
 };
 static const struct schema rejoin_schema = SCHEMA(view_credit, rejoin_columns);
 
@@ -175,7 +176,7 @@ static bool check_upgrade(struct operation *operation)
     struct error reason;
     action_note_proxy(operation);
     return upgrade_can_begin(operation->actions->upgrade, &reason) ||
-           api_problem_set(&operation->task.change.problem, 409, NULL, "%s", reason.text);
+           api_problem_set(&operation->task.change.problem, 409, nullptr, "%s", reason.text);
 }
 
 struct upgrade_answer {
@@ -183,7 +184,7 @@ struct upgrade_answer {
 };
 
 static const struct column upgrade_columns[] = {
-    NESTED("upgrade", upgrade_answer, upgrade, document_upgrade_schema, NULL),
+    NESTED("upgrade", upgrade_answer, upgrade, document_upgrade_schema, nullptr),
 };
 static const struct schema upgrade_schema = SCHEMA(upgrade_answer, upgrade_columns);
 

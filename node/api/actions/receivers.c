@@ -31,8 +31,8 @@ static void join(const struct operation *operation, char out[2 * API_TEXT_SIZE])
 
 static bool has_notify(struct operation *operation)
 {
-    return operation->actions->notify != NULL ||
-           api_problem_set(&operation->task.change.problem, 503, NULL,
+    return operation->actions->notify != nullptr ||
+           api_problem_set(&operation->task.change.problem, 503, nullptr,
                            "The node is still starting. Try again in a few seconds.");
 }
 
@@ -60,7 +60,7 @@ struct receiver_answer {
 };
 
 static const struct column added_columns[] = {
-    COLUMN("id", receiver_answer, id, TEXT, NULL, .null = IF_ZERO),
+    COLUMN("id", receiver_answer, id, TEXT, nullptr, .null = IF_ZERO),
 };
 static const struct schema added_schema = SCHEMA(receiver_answer, added_columns);
 
@@ -139,7 +139,7 @@ struct test_row {
 };
 
 static const struct column test_columns[] = {
-    COLUMN("id", test_row, id, TEXT, NULL),
+    COLUMN("id", test_row, id, TEXT, nullptr),
     COLUMN("answers", test_row, answers, INTEGER,
            "Answers of the receiver so far; the next one is that to the test."),
 };

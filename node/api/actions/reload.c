@@ -45,7 +45,7 @@ static bool can_be_read_again(const char *key, const char *path, struct api_prob
     struct stat status;
     if (path[0] == '\0' || stat(path, &status) != 0 || !S_ISFIFO(status.st_mode))
         return true;
-    return api_problem_set(problem, 409, NULL,
+    return api_problem_set(problem, 409, nullptr,
                            "Nothing was changed: %s: \"%.300s\" is a pipe, which can be read only "
                            "once. Use a regular file to reload.",
                            key, path);
@@ -59,7 +59,7 @@ static bool read_config(struct reload_files *files)
     if (!can_be_read_again("config", files->config_file, problem))
         return false;
     if (!config_read(files->argc, files->argv, &files->fresh, &error))
-        return api_problem_set(problem, 409, NULL, "Nothing was changed: %s", error.text);
+        return api_problem_set(problem, 409, nullptr, "Nothing was changed: %s", error.text);
     return can_be_read_again("http-tls-cert", fresh->http_tls_cert, problem) &&
            can_be_read_again("http-tls-key", fresh->http_tls_key, problem);
 }
@@ -77,7 +77,7 @@ static void read_files(void *data, struct net_call *)
         (void)pool_earlier_check_change(&files->fresh, &files->running_pool, &pool,
                                         &files->pool_problem);
     certificate_files_read(&files->certificate, &files->fresh);
-    keys->result = v2_keys_read(keys->data, NULL, &keys->fresh, &keys->error);
+    keys->result = v2_keys_read(keys->data, nullptr, &keys->fresh, &keys->error);
 }
 
 static void free_files(void *data)
@@ -123,7 +123,7 @@ static bool check(struct operation *operation)
         return false;
     // New seeds, pools and receivers would otherwise be contacted without the new proxy.
     return strcmp(files->fresh.proxy, operation->actions->config->proxy) == 0 ||
-           api_problem_set(problem, 409, NULL,
+           api_problem_set(problem, 409, nullptr,
                            "Nothing was changed: proxy has another value, and open connections "
                            "would keep their way. Restart the node.");
 }
@@ -139,7 +139,7 @@ struct reload {
     bool has_news[PARTS_COUNT];
     struct error problems[PARTS_COUNT]; // empty: applied
     struct error certificate_problem;
-    const char *v2_file; // key file that has changed or was refused; NULL: none
+    const char *v2_file; // key file that has changed or was refused; nullptr: none
     struct error v2_problem;
 };
 
@@ -155,9 +155,9 @@ static bool apply_part(const struct reload *reload, enum config_reload part, str
         mining_configure(actions->mining);
         if (memcmp(&reload->before->seed, &actions->config->seed, sizeof(struct config_list)) != 0)
             swarm_configure(actions->mining->swarm);
-        if (actions->notify != NULL)
+        if (actions->notify != nullptr)
             notify_configure(actions->notify, actions->config);
-        if (actions->sources->exporter != NULL)
+        if (actions->sources->exporter != nullptr)
             exporter_configure(actions->sources->exporter, actions->config);
         break;
     case CONFIG_DAEMONS:
@@ -275,7 +275,7 @@ static bool check_v2_keys(const struct reload_keys *keys, const struct handshake
                           struct wall_time now, struct error *error)
 {
     const struct v2_certificate *fresh = &keys->fresh.certificate.sent;
-    if (keys->result == PRIVATE_FILE_MISSING && present->certificate == NULL)
+    if (keys->result == PRIVATE_FILE_MISSING && present->certificate == nullptr)
         return error_set(error, "the file is missing; restore a copy, or restart the node: it then "
                                 "creates a new key, which miners with Stratum V2 need in their "
                                 "settings");
@@ -285,7 +285,7 @@ static bool check_v2_keys(const struct reload_keys *keys, const struct handshake
     if (keys->result == PRIVATE_FILE_FAILED)
         return error_set(error, "%s", keys->error.text);
     return keys->fresh.place == V2_AUTHORITY_ON_NODE ||
-           (present->certificate != NULL &&
+           (present->certificate != nullptr &&
             v2_certificate_equal(fresh, &present->certificate->sent)) ||
            v2_keys_check_time(fresh, now, error);
 }
@@ -298,12 +298,12 @@ static void renew_v2_keys(struct reload *reload, const struct reload_keys *keys)
     // Ignore a missing authority key: a node that could not save it has logged that at its start.
     // Report it after keys were refused, though, because the status then tells the operator that a
     // reload names the cause.
-    if (handshakes == NULL || (keys->result == PRIVATE_FILE_MISSING &&
-                               present.certificate == NULL && !present.has_refused_keys))
+    if (handshakes == nullptr || (keys->result == PRIVATE_FILE_MISSING &&
+                                  present.certificate == nullptr && !present.has_refused_keys))
         return;
     bool is_on_node = keys->fresh.place == V2_AUTHORITY_ON_NODE;
     if (!check_v2_keys(keys, &present, net_loop_now(core->loop).wall, &reload->v2_problem)) {
-        is_on_node = is_on_node && present.certificate == NULL;
+        is_on_node = is_on_node && present.certificate == nullptr;
         handshakes_refuse_keys(handshakes);
         log_event(core->log, LOG_ERROR, "stratum",
                   "keys for Stratum V2 not reloaded, the old ones stay",
@@ -323,7 +323,7 @@ static void put_changed(struct sink *sink, const void *parent)
     config_compare(reload->before, reload->fresh, report_key, &(struct key_report){reload, sink});
     if (error_is_set(&reload->certificate_problem))
         put_key(sink, "http-tls-cert", false, reload->certificate_problem.text);
-    if (reload->v2_file != NULL) {
+    if (reload->v2_file != nullptr) {
         struct changed_key row = {reload->v2_file, reload->v2_file, reload->v2_problem.text, false};
         SINK_PUT(sink, &row);
     }
@@ -334,7 +334,7 @@ struct warning_row {
 };
 
 static const struct column warning_columns[] = {
-    COLUMN(NULL, warning_row, text, TEXT, NULL),
+    COLUMN(nullptr, warning_row, text, TEXT, nullptr),
 };
 static const struct schema warning_schema =
     SCHEMA(warning_row, warning_columns, .shape = SCHEMA_VALUE);

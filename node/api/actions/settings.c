@@ -18,14 +18,14 @@
 // change has saved.
 struct settings_turn {
     struct node_actions *actions;
-    struct settings_change *change; // NULL while the lane has it, or if the lane has given it up
+    struct settings_change *change; // nullptr while the lane has it, or if the lane has given it up
 };
 
 static void free_turn(void *files)
 {
     struct settings_turn *turn = files;
-    turn->actions->changing = NULL;
-    if (turn->change != NULL)
+    turn->actions->changing = nullptr;
+    if (turn->change != nullptr)
         settings_change_free(turn->change);
     free(turn);
 }
@@ -63,7 +63,7 @@ static struct settings_change *make_change(const struct operation *operation)
     change->argv = actions->argv;
     change->running = *actions->config;
     change->pool = *actions->core->pool;
-    if (request != NULL) {
+    if (request != nullptr) {
         snprintf(change->host, sizeof(change->host), "%s", request->fields[HTTP_HOST]);
         snprintf(change->origin, sizeof(change->origin), "%s", request->fields[HTTP_ORIGIN]);
         snprintf(change->connection, sizeof(change->connection), "%s",
@@ -84,7 +84,7 @@ static bool submit(struct operation *operation)
                                   .context = operation,
                                   .data = make_change(operation),
                                   .limit_ms = TEST_MS};
-    if (actions->tests == NULL)
+    if (actions->tests == nullptr)
         actions->tests =
             net_lane_new(&(struct net_lane_options){.loop = actions->core->loop, .load_max = 1});
     if (net_lane_submit(actions->tests, &task))
@@ -96,8 +96,8 @@ static bool submit(struct operation *operation)
 static void begin(struct operation *operation)
 {
     struct node_actions *actions = operation->actions;
-    if (actions->changing != NULL || !submit(operation)) {
-        api_problem_set(&operation->task.change.problem, 409, NULL,
+    if (actions->changing != nullptr || !submit(operation)) {
+        api_problem_set(&operation->task.change.problem, 409, nullptr,
                         "Another test is in progress. Try again in a few seconds.");
         access_task_run(actions->access, &operation->task);
         return;
@@ -111,10 +111,10 @@ static void begin(struct operation *operation)
 
 void action_end_tests(struct node_actions *actions)
 {
-    if (actions->tests != NULL)
+    if (actions->tests != nullptr)
         net_lane_settle(actions->tests);
     (void)net_lane_free(actions->tests, 0); // a test uses only its own data
-    actions->tests = NULL;
+    actions->tests = nullptr;
 }
 
 struct what_writer {
@@ -136,11 +136,11 @@ static void describe(const struct operation *operation, char what[ACCESS_WHAT_SI
     struct what_writer writer;
     writer.out = buffer_init_fixed(what, ACCESS_WHAT_SIZE - 1);
     write_format(&writer.out, "mode=%s", operation->values[0].text);
-    if (change != NULL && change->fresh.data[0] != '\0') {
+    if (change != nullptr && change->fresh.data[0] != '\0') {
         writer.config = &change->fresh;
         config_compare(&change->before, &change->fresh, write_key, &writer);
     }
-    if (change != NULL && change->toggles_first_node)
+    if (change != nullptr && change->toggles_first_node)
         write_format(&writer.out, " first-node=%d", !change->is_first_node);
     what[writer.out.size] = '\0';
 }
@@ -150,17 +150,18 @@ static bool check(struct operation *operation)
     const struct node_actions *actions = operation->actions;
     const struct settings_change *change = ((struct settings_turn *)operation->task.files)->change;
     struct api_problem *problem = &operation->task.change.problem;
-    if (change == NULL)
-        return api_problem_set(problem, 503, NULL,
+    if (change == nullptr)
+        return api_problem_set(problem, 503, nullptr,
                                "Nothing was changed: the test got no answer in time. Check the "
                                "address, and that no firewall blocks it.");
     *problem = change->problems[0].problem;
     if (problem->status != 0 || change->is_test)
         return problem->status == 0;
     if (actions->core->is_stopping)
-        return api_problem_set(problem, 503, NULL, "Nothing was changed: the node is stopping.");
-    if (change->needs_restart && (actions->upgrade->attempt != NULL || actions->copy_ticket != 0))
-        return api_problem_set(problem, 409, NULL,
+        return api_problem_set(problem, 503, nullptr, "Nothing was changed: the node is stopping.");
+    if (change->needs_restart &&
+        (actions->upgrade->attempt != nullptr || actions->copy_ticket != 0))
+        return api_problem_set(problem, 409, nullptr,
                                "An upgrade or a backup is in progress. Try again when it has "
                                "ended.");
     snprintf(operation->task.change.prepared, sizeof(operation->task.change.prepared), "%s",
@@ -176,7 +177,7 @@ struct settings_answer {
 
 static const struct column answer_columns[] = {
     COLUMN("result", settings_answer, result, TEXT, "What the test has found, in sentences."),
-    COLUMN("is_saved", settings_answer, is_saved, BOOL, NULL),
+    COLUMN("is_saved", settings_answer, is_saved, BOOL, nullptr),
     COLUMN("restarts", settings_answer, restarts, BOOL,
            "The node restarts itself now. That ends all sessions."),
     COLUMN("problem", settings_answer, problem.text, TEXT,

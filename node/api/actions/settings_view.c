@@ -40,14 +40,14 @@ struct settings_daemon_row {
 
 static const struct column daemon_columns[] = {
     COLUMN("coin", settings_daemon_row, coin, TEXT, "Name of its coin or test chain."),
-    COLUMN("program", settings_daemon_row, program, TEXT, NULL),
-    COLUMN("usual_port", settings_daemon_row, port, COUNT, NULL),
+    COLUMN("program", settings_daemon_row, program, TEXT, nullptr),
+    COLUMN("usual_port", settings_daemon_row, port, COUNT, nullptr),
     COLUMN("spare_port", settings_daemon_row, spare_port, COUNT,
            "RPC port for an installation beside `namesake`. The place `local` tries it first.",
            .null = IF_ZERO),
     COLUMN("url", settings_daemon_row, url, TEXT, "Without user and password; empty: none is set."),
-    COLUMN("user", settings_daemon_row, user, TEXT, NULL),
-    COLUMN("has_password", settings_daemon_row, has_password, BOOL, NULL),
+    COLUMN("user", settings_daemon_row, user, TEXT, nullptr),
+    COLUMN("has_password", settings_daemon_row, has_password, BOOL, nullptr),
     COLUMN("cookie", settings_daemon_row, cookie, TEXT, "Path of the cookie file.",
            .null = IF_ZERO),
     COLUMN("count", settings_daemon_row, count, COUNT, "Configured full nodes; this is the first."),
@@ -106,7 +106,7 @@ static void put_daemon(struct sink *sink, const struct settings_view *view,
                                       .cookie = login.user[0] == '\0' ? daemons->cookie : "",
                                       .count = daemons->urls.count};
     row.is_sought = daemons->urls.count == 0;
-    if (chain->daemon_rpc_option != NULL)
+    if (chain->daemon_rpc_option != nullptr)
         fill_configuration(view, chain, &row);
     SINK_PUT(sink, &row);
     explicit_bzero(&login, sizeof(login));
@@ -116,7 +116,7 @@ static void put_daemons(struct sink *sink, const void *parent)
 {
     const struct settings_view *view = parent;
     put_daemon(sink, view, &view->config->daemon, view->pool->chain);
-    if (view->pool->aux_chain != NULL)
+    if (view->pool->aux_chain != nullptr)
         put_daemon(sink, view, &view->config->aux_daemon, &view->pool->aux_chain->params);
 }
 
@@ -126,9 +126,9 @@ struct settings_pool_row {
 
 static const struct column pool_columns[] = {
     COLUMN("value", settings_pool_row, value, TEXT, "For the field `pool` of settings/pool."),
-    COLUMN("name", settings_pool_row, name, TEXT, NULL),
-    COLUMN("chain", settings_pool_row, chain, TEXT, NULL),
-    COLUMN("kind", settings_pool_row, kind, TEXT, NULL, .words = "current earlier built-in"),
+    COLUMN("name", settings_pool_row, name, TEXT, nullptr),
+    COLUMN("chain", settings_pool_row, chain, TEXT, nullptr),
+    COLUMN("kind", settings_pool_row, kind, TEXT, nullptr, .words = "current earlier built-in"),
 };
 static const struct schema pool_schema = SCHEMA(settings_pool_row, pool_columns);
 
@@ -151,7 +151,7 @@ static void put_pools(struct sink *sink, const void *parent)
         if (!hash_equal(&earlier->id, &view->pool->id) && !pool_is_built_in(earlier))
             put_pool(sink, earlier, "earlier");
     }
-    for (size_t i = 0; pool_built_in_name(i) != NULL; i++) {
+    for (size_t i = 0; pool_built_in_name(i) != nullptr; i++) {
         if (pool_built_in_find(pool_built_in_name(i), &pool) &&
             !hash_equal(&pool.id, &view->pool->id))
             put_pool(sink, &pool, "built-in");
@@ -164,7 +164,7 @@ struct settings_lock {
 };
 
 static const struct column lock_columns[] = {
-    COLUMN("key", settings_lock, key, TEXT, NULL),
+    COLUMN("key", settings_lock, key, TEXT, nullptr),
     COLUMN("reason", settings_lock, reason.text, TEXT,
            "Sentences that name the source of its value."),
 };
@@ -174,7 +174,7 @@ static void put_locks(struct sink *sink, const void *parent)
 {
     const struct settings_view *view = parent;
     struct settings_lock row;
-    for (size_t i = 0; (row.key = settings_key(i)) != NULL; i++) {
+    for (size_t i = 0; (row.key = settings_key(i)) != nullptr; i++) {
         if (settings_is_locked(view->config, view->pool, row.key, &row.reason))
             SINK_PUT(sink, &row);
     }
@@ -204,8 +204,8 @@ static void prepare(struct operation *operation)
     memcpy(files->data, operation->actions->config->data, sizeof(files->data));
     const struct pool *pool = operation->actions->core->pool;
     files->needs_login =
-        pool->chain->daemon_rpc_option != NULL ||
-        (pool->aux_chain != NULL && pool->aux_chain->params.daemon_rpc_option != NULL);
+        pool->chain->daemon_rpc_option != nullptr ||
+        (pool->aux_chain != nullptr && pool->aux_chain->params.daemon_rpc_option != nullptr);
     operation->task.files = files;
     operation->task.read = read_files;
     operation->task.free_files = free;

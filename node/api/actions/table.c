@@ -39,7 +39,7 @@ static const struct action *const actions[] = {
 
 const struct api_route *action_route(size_t i)
 {
-    return i < sizeof(actions) / sizeof(actions[0]) ? &actions[i]->route : NULL;
+    return i < sizeof(actions) / sizeof(actions[0]) ? &actions[i]->route : nullptr;
 }
 
 const struct action *action_find(const char *name)
@@ -48,5 +48,5 @@ const struct action *action_find(const char *name)
         if (strcmp(actions[i]->route.name, name) == 0)
             return actions[i];
     }
-    return NULL;
+    return nullptr;
 }

@@ -102,7 +102,7 @@ static bool is_authority(const struct unlisted_backup *, const struct buffer *te
 static bool is_certificate(const struct unlisted_backup *, const struct buffer *text)
 {
     struct tls_identity *identity = tls_identity_parse(text);
-    bool is_good = identity != NULL;
+    bool is_good = identity != nullptr;
     tls_identity_unref(identity);
     return is_good;
 }
@@ -125,7 +125,7 @@ static bool is_accounts(const struct unlisted_backup *, const struct buffer *tex
 
 static bool has_whole_lines(const struct buffer *text)
 {
-    return text->data[text->size - 1] == '\n' && memchr(text->data, 0, text->size) == NULL;
+    return text->data[text->size - 1] == '\n' && memchr(text->data, 0, text->size) == nullptr;
 }
 
 // The log is empty until the first action, such as the creation of an account.
@@ -146,7 +146,7 @@ bool backup_check_logged(const char *folder, const char *words)
     for (size_t i = 0; i < 2 && !is_found; i++) {
         struct buffer text;
         is_found = backup_read(folder, logs[i], &text, &ignored) && text.size > 0 &&
-                   memmem(text.data, text.size, words, strlen(words)) != NULL;
+                   memmem(text.data, text.size, words, strlen(words)) != nullptr;
         buffer_clear(&text);
     }
     return is_found;
@@ -189,7 +189,7 @@ static bool check_contents(const struct unlisted_backup *backup, struct error *e
     for (size_t i = 0; i < sizeof(parsers) / sizeof(parsers[0]) && is_good; i++) {
         const char *name = parsers[i].name;
         struct buffer text;
-        if (backup_files_find(&backup->document->files, name) == NULL ||
+        if (backup_files_find(&backup->document->files, name) == nullptr ||
             (parsers[i].is_guess && backup->document->has_files))
             continue;
         is_good = backup_read(backup->folder, name, &text, error) &&
@@ -212,10 +212,10 @@ static bool has_whole_chain(const struct unlisted_backup *backup)
         &(struct store_lmdb_options){.path = path, .lock = STORE_READ_ONLY}, &ignored);
     backup_use_own_rights();
     struct log *log = log_new_silent();
-    bool is_whole = store != NULL && net_env_init(&env, log);
+    bool is_whole = store != nullptr && net_env_init(&env, log);
     if (is_whole) {
-        struct sharechain *chain =
-            sharechain_new(&env, backup->pool, store, &(struct sharechain_events){.context = NULL});
+        struct sharechain *chain = sharechain_new(&env, backup->pool, store,
+                                                  &(struct sharechain_events){.context = nullptr});
         is_whole = sharechain_load(chain, &ignored) && !sharechain_load_found_damage(chain);
         sharechain_free(chain);
     }
@@ -242,7 +242,7 @@ static bool check_store(const struct unlisted_backup *backup, struct error *erro
 
 static void expect(struct backup_files *files, const char *name)
 {
-    if (backup_files_find(files, name) == NULL)
+    if (backup_files_find(files, name) == nullptr)
         backup_files_add(files, name);
 }
 

@@ -14,7 +14,7 @@ static bool read_files(struct json_value list, struct backup_files *files)
     for (struct json_value row = json_first(list); json_exists(row); row = json_next(row)) {
         char name[BACKUP_NAME_SIZE];
         if (!json_to_text(json_get(row, "name"), name, sizeof(name)) ||
-            !backup_is_file_name(name) || backup_files_find(files, name) != NULL)
+            !backup_is_file_name(name) || backup_files_find(files, name) != nullptr)
             return false;
         struct backup_file *file = backup_files_add(files, name);
         if (!json_to_u64(json_get(row, "bytes"), &file->bytes) ||
@@ -23,10 +23,10 @@ static bool read_files(struct json_value list, struct backup_files *files)
     }
     char first[BACKUP_NAME_SIZE];
     backup_part_name(1, first);
-    return (backup_files_find(files, BACKUP_STORE) != NULL) !=
-               (backup_files_find(files, first) != NULL) &&
-           backup_files_find(files, BACKUP_POOL) != NULL &&
-           backup_files_find(files, CONFIG_SETUP_FILE) != NULL;
+    return (backup_files_find(files, BACKUP_STORE) != nullptr) !=
+               (backup_files_find(files, first) != nullptr) &&
+           backup_files_find(files, BACKUP_POOL) != nullptr &&
+           backup_files_find(files, CONFIG_SETUP_FILE) != nullptr;
 }
 
 static bool read_members(struct json_value root, struct backup_document *document)
@@ -50,7 +50,7 @@ static bool decode(const char *folder, const struct buffer *text, struct backup_
 {
     uint64_t schema = 0;
     struct json *json = json_parse((const char *)text->data, text->size, TOKENS_MAX);
-    bool is_good = json != NULL && json_to_u64(json_get(json_root(json), "schema"), &schema) &&
+    bool is_good = json != nullptr && json_to_u64(json_get(json_root(json), "schema"), &schema) &&
                    schema <= STORE_SCHEMA && read_members(json_root(json), document);
     json_free(json);
     if (!is_good)
@@ -66,7 +66,7 @@ bool backup_document_read(const char *folder, struct backup_document *document, 
     struct error reason;
     *document = (struct backup_document){.has_files = false};
     bool is_read = backup_read(folder, BACKUP_DOCUMENT, &text, &reason);
-    if (!is_read && strcasestr(folder, ".tar") != NULL && !backup_has(folder, "."))
+    if (!is_read && strcasestr(folder, ".tar") != nullptr && !backup_has(folder, "."))
         error_set(
             error,
             "unpack the download with \"tar xf %.300s\", then restore the directory shoal-backup",

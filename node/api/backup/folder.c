@@ -89,13 +89,13 @@ static int open_as_owner(const char *folder, const char *name, int flags)
 static DIR *open_folder(const char *path)
 {
     int file = open_as_owner(path, "", O_RDONLY | O_DIRECTORY);
-    return file < 0 ? NULL : fdopendir(file);
+    return file < 0 ? nullptr : fdopendir(file);
 }
 
 bool backup_list(const char *folder, struct backup_files *files, struct error *error)
 {
     DIR *entries = open_folder(folder);
-    if (entries == NULL)
+    if (entries == nullptr)
         return backup_fail("read", folder, "", error);
     bool is_read = backup_files_list(entries, files) || backup_fail("read", folder, "", error);
     closedir(entries);
@@ -139,7 +139,7 @@ static bool read_through(const char *folder, struct backup_file *file, int to, s
     if (from < 0)
         return false;
     crypto_hash_sha256_state hash;
-    uint8_t *bytes = memory_resize(NULL, STEP_BYTES, 1);
+    uint8_t *bytes = memory_resize(nullptr, STEP_BYTES, 1);
     bool is_good = true;
     crypto_hash_sha256_init(&hash);
     file->bytes = 0;
@@ -220,14 +220,14 @@ static void remove_entries(const char *path, bool has_folders)
     char inner[BACKUP_PATH_SIZE];
     DIR *folder = open_folder(path);
     const struct dirent *entry;
-    while (folder != NULL && (entry = readdir(folder)) != NULL) {
+    while (folder != nullptr && (entry = readdir(folder)) != nullptr) {
         if (!is_name(entry->d_name) || unlinkat(dirfd(folder), entry->d_name, 0) == 0)
             continue;
         if (has_folders)
             remove_entries(backup_path(path, entry->d_name, inner), false);
         (void)unlinkat(dirfd(folder), entry->d_name, AT_REMOVEDIR);
     }
-    if (folder != NULL)
+    if (folder != nullptr)
         closedir(folder);
 }
 
@@ -250,9 +250,9 @@ bool backup_is_empty(const char *path)
     DIR *folder = open_folder(path);
     const struct dirent *entry;
     size_t count = 0;
-    while (folder != NULL && (entry = readdir(folder)) != NULL)
+    while (folder != nullptr && (entry = readdir(folder)) != nullptr)
         count += is_name(entry->d_name) ? 1 : 0;
-    if (folder != NULL)
+    if (folder != nullptr)
         closedir(folder);
-    return folder != NULL && count == 0;
+    return folder != nullptr && count == 0;
 }

@@ -15,7 +15,7 @@ static const struct {
     {"accounts and tokens", {BACKUP_ACCOUNTS, BACKUP_LOCKOUTS}},
     {"audit log", {BACKUP_AUDIT, BACKUP_AUDIT_OLD}},
     {"Stratum V2 keys", {AUTHORITY_FILE_NAME, V2_SERVER_KEY_FILE_NAME, V2_CERTIFICATE_FILE_NAME}},
-    {"secret", {NULL}}};
+    {"secret", {nullptr}}};
 #define PARTS_COUNT (sizeof(parts) / sizeof(parts[0]))
 
 // The identity may be damaged, and that for a proxy is not in a backup. Then the TLS key decides,
@@ -62,7 +62,7 @@ unsigned backup_kept_find(const char *from, const struct backup_document *docume
 bool backup_kept_has_file(unsigned kept, const char *name)
 {
     for (size_t i = 0; i < 3 * PARTS_COUNT; i++) {
-        if (parts[i / 3].files[i % 3] != NULL && strcmp(name, parts[i / 3].files[i % 3]) == 0)
+        if (parts[i / 3].files[i % 3] != nullptr && strcmp(name, parts[i / 3].files[i % 3]) == 0)
             return (kept >> i / 3 & 1) != 0;
     }
     return false;

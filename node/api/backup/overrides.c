@@ -76,13 +76,13 @@ static void remove_overridden(void *context, struct config *setup)
     const struct config_row *row;
     enum config_layer restored[sizeof(setup->given) / sizeof(setup->given[0])];
     memcpy(restored, setup->given, sizeof(restored));
-    for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
+    for (size_t i = 0; (row = config_row(i)) != nullptr; i++) {
         if (is_replaced(row, setup, config))
             config_setup_remove(setup, row->name);
     }
     if (config->given[config_row_index(config_row_find("pool"))] > CONFIG_LAYER_SETUP)
         remove_invited(setup, config->pool);
-    for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
+    for (size_t i = 0; (row = config_row(i)) != nullptr; i++) {
         struct error *list = setup->given[i] == CONFIG_LAYER_SETUP ? &keys->kept : &keys->removed;
         if (restored[i] == CONFIG_LAYER_SETUP)
             error_append(list, "%s%s", error_is_set(list) ? ", " : "", row->name);
@@ -97,7 +97,7 @@ void backup_overrides_remove(const struct config *config, struct log *log)
     backup_path(config->data, CONFIG_SETUP_FILE, path);
     if (!is_due(path))
         return;
-    if (!settings_rewrite(config->data, remove_overridden, &keys, NULL, &error)) {
+    if (!settings_rewrite(config->data, remove_overridden, &keys, nullptr, &error)) {
         log_event(log, LOG_WARN, "config", "overridden settings of the backup not removed",
                   LOG_TEXT("reason", error.text));
         return;

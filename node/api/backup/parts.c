@@ -40,7 +40,7 @@ bool backup_parts_build(const char *from, const struct backup_files *files, cons
     backup_use_rights_of(folder);
     struct store *store = store_lmdb_open(&(struct store_lmdb_options){.path = chain}, error);
     backup_use_own_rights();
-    bool is_built = store != NULL;
+    bool is_built = store != nullptr;
     for (size_t i = 0; is_built && i < files->count; i++)
         is_built = !backup_is_part(files->items[i].name) ||
                    apply_part(from, &files->items[i], store, error);

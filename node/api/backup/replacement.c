@@ -33,18 +33,18 @@ static void path_of(const char *data, const char *name, const char *ending,
     snprintf(out, BACKUP_PATH_SIZE, "%s/%s%s", data, name, ending);
 }
 
-// Changes the ending of a name, or deletes the file if `to` is NULL. A missing file is not an
+// Changes the ending of a name, or deletes the file if `to` is nullptr. A missing file is not an
 // error.
 static bool move(const char *data, const char *name, const char *from, const char *to,
                  struct error *error)
 {
     char from_path[BACKUP_PATH_SIZE], to_path[BACKUP_PATH_SIZE];
     path_of(data, name, from, from_path);
-    path_of(data, name, to == NULL ? "" : to, to_path);
+    path_of(data, name, to == nullptr ? "" : to, to_path);
     backup_use_rights_of(data);
-    bool is_moved = (to == NULL ? unlink(from_path) : rename(from_path, to_path)) == 0 ||
+    bool is_moved = (to == nullptr ? unlink(from_path) : rename(from_path, to_path)) == 0 ||
                     errno == ENOENT ||
-                    backup_fail(to == NULL ? "delete" : "replace", data, name, error);
+                    backup_fail(to == nullptr ? "delete" : "replace", data, name, error);
     backup_use_own_rights();
     return is_moved;
 }
@@ -71,7 +71,7 @@ static bool sync_folders(const char *data, struct error *error)
 static bool is_leftover(const char *name)
 {
     const char *ending = strrchr(name, '.');
-    return ending != NULL &&
+    return ending != nullptr &&
            (strcmp(ending, BACKUP_STAGED) == 0 || strcmp(ending, BACKUP_REPLACED) == 0);
 }
 
@@ -85,12 +85,13 @@ static size_t count_leftovers(const char *data, bool deletes)
         backup_use_rights_of(data);
     for (size_t i = 0; i < FOLDERS_COUNT; i++) {
         DIR *folder = opendir(backup_path(data, folders[i], path));
-        for (const struct dirent *entry; folder != NULL && (entry = readdir(folder)) != NULL;) {
+        for (const struct dirent *entry;
+             folder != nullptr && (entry = readdir(folder)) != nullptr;) {
             if (is_leftover(entry->d_name) &&
                 !(deletes && unlinkat(dirfd(folder), entry->d_name, 0) == 0))
                 count++;
         }
-        if (folder != NULL)
+        if (folder != nullptr)
             closedir(folder);
     }
     backup_use_own_rights();
@@ -130,10 +131,10 @@ static bool undo(const char *data, struct error *error)
         if (line[0] == EXISTED && backup_is_file_name(line + 1))
             is_undone = move(data, line + 1, BACKUP_REPLACED, "", error);
         else if (line[0] == CREATED && backup_is_file_name(line + 1))
-            is_undone = move(data, line + 1, "", NULL, error);
+            is_undone = move(data, line + 1, "", nullptr, error);
     }
     buffer_clear(&journal);
-    return is_undone && sync_folders(data, error) && move(data, BACKUP_JOURNAL, "", NULL, error);
+    return is_undone && sync_folders(data, error) && move(data, BACKUP_JOURNAL, "", nullptr, error);
 }
 
 static bool lock(struct replacement *replacement, struct error *error)
@@ -171,7 +172,7 @@ struct replacement *replacement_open(const char *data, struct error *error)
         delete_leftovers(data, error))
         return replacement;
     release(replacement);
-    return NULL;
+    return nullptr;
 }
 
 int replacement_add(struct replacement *replacement, const char *name, struct error *error)
@@ -226,7 +227,7 @@ bool replacement_commit(struct replacement *replacement, struct error *error)
         move_all(data, &replacement->removed, "", BACKUP_REPLACED, error) &&
         sync_folders(data, error) &&
         move_all(data, &replacement->added, BACKUP_STAGED, "", error) &&
-        sync_folders(data, error) && move(data, BACKUP_JOURNAL, "", NULL, error))
+        sync_folders(data, error) && move(data, BACKUP_JOURNAL, "", nullptr, error))
         return true;
     (void)undo(data, &ignored); // if this fails, too, the next command tries again
     return false;
@@ -235,7 +236,7 @@ bool replacement_commit(struct replacement *replacement, struct error *error)
 void replacement_close(struct replacement *replacement)
 {
     struct error ignored;
-    if (replacement == NULL)
+    if (replacement == nullptr)
         return;
     if (!backup_has(replacement->data, BACKUP_JOURNAL))
         (void)delete_leftovers(replacement->data, &ignored); // else the next command does it

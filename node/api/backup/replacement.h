@@ -8,7 +8,7 @@
 //    because it may have the only copy of a record, and the other old files are deleted.
 //
 // A journal that remains makes the next command put the old files back. All steps use the rights of
-// the directory's owner. Functions return false, NULL or -1 with an error.
+// the directory's owner. Functions return false, nullptr or -1 with an error.
 #ifndef SHOAL_NODE_API_BACKUP_REPLACEMENT_H
 #define SHOAL_NODE_API_BACKUP_REPLACEMENT_H
 
@@ -24,7 +24,7 @@ int replacement_add(struct replacement *replacement, const char *name, struct er
 // The commit removes this file, if it exists.
 void replacement_remove(struct replacement *replacement, const char *name);
 bool replacement_commit(struct replacement *replacement, struct error *error);
-// Deletes the files that are no longer needed, and releases the locks. Accepts NULL.
+// Deletes the files that are no longer needed, and releases the locks. Accepts nullptr.
 void replacement_close(struct replacement *replacement);
 // The name in `data` under which the next replacement keeps the store. Returns `out`.
 const char *replacement_kept_name(const char *data, char out[BACKUP_NAME_SIZE]);

@@ -72,7 +72,7 @@ static bool is_stale(const struct backup_document *document, const char *name)
     bool is_for_miners =
         strcmp(name, AUTHORITY_FILE_NAME) == 0 || strcmp(name, MINERS_TLS_FILE_NAME) == 0 ||
         strcmp(name, V2_SERVER_KEY_FILE_NAME) == 0 || strcmp(name, V2_CERTIFICATE_FILE_NAME) == 0;
-    return backup_files_find(&document->files, name) == NULL &&
+    return backup_files_find(&document->files, name) == nullptr &&
            !backup_kept_has_file(document->kept, name) && (document->has_files || !is_for_miners);
 }
 
@@ -81,7 +81,7 @@ static bool replace_files(struct restoration *restore)
     const struct backup_files *files = &restore->document->files;
     const char *name;
     restore->replacement = replacement_open(restore->data, restore->error);
-    if (restore->replacement == NULL || !file_system_check(restore->data, restore->error))
+    if (restore->replacement == nullptr || !file_system_check(restore->data, restore->error))
         return false;
     for (size_t i = 0; i < files->count; i++) {
         name = files->items[i].name;
@@ -90,12 +90,12 @@ static bool replace_files(struct restoration *restore)
             !stage_file(restore, &files->items[i]))
             return false;
     }
-    if (backup_files_find(files, BACKUP_STORE) == NULL && !stage_parts(restore))
+    if (backup_files_find(files, BACKUP_STORE) == nullptr && !stage_parts(restore))
         return false;
-    if (restore->own != NULL &&
+    if (restore->own != nullptr &&
         !backup_settings_keep(restore->own, restore->document->kept, restore->data, restore->error))
         return false;
-    for (size_t i = 0; (name = backup_node_file(i)) != NULL; i++) {
+    for (size_t i = 0; (name = backup_node_file(i)) != nullptr; i++) {
         if (is_stale(restore->document, name))
             replacement_remove(restore->replacement, name);
     }
@@ -126,8 +126,8 @@ void backup_restore_audit(const char *data, const struct api_identity *who, cons
     struct net_lane *writer = net_lane_new(&(struct net_lane_options){.load_max = 1});
     int entered = backup_enter(data, BACKUP_AUDIT, path);
     struct audit *audit = audit_open(path, AUDIT_SIZE_MAX, writer, &ignored);
-    if (audit != NULL)
-        (void)audit_write(audit, &entry, (struct now){.wall = net_wall_clock(NULL)}, &problem);
+    if (audit != nullptr)
+        (void)audit_write(audit, &entry, (struct now){.wall = net_wall_clock(nullptr)}, &problem);
     backup_leave(entered);
     (void)net_lane_free(writer, 0);
     audit_close(audit);

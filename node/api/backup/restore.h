@@ -8,7 +8,7 @@
 #include "node/config/config.h"
 
 // `from` is a folder that backup_check has accepted with this document. Fails if a node runs.
-// `own` is the configuration of this machine, for backup_settings_keep; NULL after
+// `own` is the configuration of this machine, for backup_settings_keep; nullptr after
 // backup_settings_fit.
 bool backup_restore(const char *from, const struct backup_document *document, const char *data,
                     const struct config *own, struct error *error);

@@ -164,7 +164,7 @@ static bool read_fresh(struct fitting *fitting, struct error *error)
 // 0 for the path of a socket.
 static unsigned long port_of(const char *address)
 {
-    return strncmp(address, "unix:", 5) == 0 ? 0 : strtoul(strrchr(address, ':') + 1, NULL, 10);
+    return strncmp(address, "unix:", 5) == 0 ? 0 : strtoul(strrchr(address, ':') + 1, nullptr, 10);
 }
 
 static void set_port(char address[CONFIG_TEXT_SIZE], unsigned long port)
@@ -181,7 +181,7 @@ static bool is_free(struct net_loop *loop, const char *address)
     struct net_listener *listener =
         net_listener_open(loop, &(struct net_listen_options){.address = address}, &ignored);
     net_listener_close(listener);
-    return listener != NULL;
+    return listener != nullptr;
 }
 
 // The running node frees the ports in `held` before the restored one starts.
@@ -211,7 +211,7 @@ static bool is_optional(const struct config *config, const struct config_list *l
     return list == &config->peer_listen && list->count > 1 && list->items[i][0] == '[';
 }
 
-// The first address of the key on which the node could not listen, or NULL.
+// The first address of the key on which the node could not listen, or nullptr.
 static const char *find_unusable(const struct fitting *fitting, const struct config *config,
                                  const char *key)
 {
@@ -221,7 +221,7 @@ static const char *find_unusable(const struct fitting *fitting, const struct con
             !can_listen(fitting, list->items[i], list_of(&fitting->machine->config, key)))
             return list->items[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 // Takes this machine's addresses in place of unusable ones, if necessary with a higher port.
@@ -230,11 +230,11 @@ static void fit_addresses(struct fitting *fitting, const char *key, const char *
     struct config *setup = &fitting->setup;
     struct config_list *list = (void *)((uint8_t *)setup + config_row_find(key)->offset);
     const char *unusable =
-        is_locked(fitting, key) ? NULL : find_unusable(fitting, &fitting->fresh, key);
-    if (unusable == NULL)
+        is_locked(fitting, key) ? nullptr : find_unusable(fitting, &fitting->fresh, key);
+    if (unusable == nullptr)
         return;
     take_key(setup, &fitting->machine->config, key);
-    for (size_t tries = 0; tries < PORT_TRIES && find_unusable(fitting, setup, key) != NULL;
+    for (size_t tries = 0; tries < PORT_TRIES && find_unusable(fitting, setup, key) != nullptr;
          tries++) {
         for (size_t i = 0; i < list->count; i++)
             set_port(list->items[i], port_of(list->items[i]) + 1);
@@ -306,7 +306,8 @@ bool backup_settings_fit(const char *folder, const struct pool *pool,
     fitting->note = note;
     fitting->loop = net_loop_new();
     error_set(error, "too many open files: try again later");
-    bool is_fit = fitting->loop != NULL && check_pool(fitting, pool, error) && fit(fitting, error);
+    bool is_fit =
+        fitting->loop != nullptr && check_pool(fitting, pool, error) && fit(fitting, error);
     net_loop_free(fitting->loop);
     memory_free_secret(fitting, sizeof(*fitting));
     return is_fit;
@@ -378,10 +379,10 @@ void backup_settings_check(const struct config *own, const struct config *restor
                            void (*warn)(const char *text))
 {
     const struct inspection inspection = {own, restored, net_loop_new(), warn};
-    struct certificate_files files = {.identity = NULL};
+    struct certificate_files files = {.identity = nullptr};
     if (turns_off_proxy(own, restored))
         warn(PROXY_TURNED_OFF);
-    if (inspection.loop == NULL)
+    if (inspection.loop == nullptr)
         return;
     for (size_t k = 0; k < LISTENERS_COUNT; k++) {
         const struct config_list *list = list_of(restored, listeners[k].key);

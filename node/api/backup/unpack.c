@@ -46,7 +46,7 @@ static void close_file(struct backup_unpack *unpack)
 
 void backup_unpack_free(struct backup_unpack *unpack)
 {
-    if (unpack == NULL)
+    if (unpack == nullptr)
         return;
     close_file(unpack);
     free(unpack);
@@ -89,24 +89,24 @@ static bool refuse_entry(const char *path, const char *fault, struct error *erro
                      json_text_is_plain(path, strlen(path)) ? path : "?", fault);
 }
 
-// Returns the file name under which a tar entry is unpacked; NULL if a backup has no such file. Any
-// folders may come before it, as in a tar file of the directory that `shoal backup` writes.
+// Returns the file name under which a tar entry is unpacked; nullptr if a backup has no such file.
+// Any folders may come before it, as in a tar file of the directory that `shoal backup` writes.
 static const char *name_of(const char *path)
 {
-    if (path[0] == '/' || strstr(path, "../") != NULL)
-        return NULL;
+    if (path[0] == '/' || strstr(path, "../") != nullptr)
+        return nullptr;
     const char *slash = strrchr(path, '/'), *store = strstr(path, "/" BACKUP_STORE);
-    const char *name = slash == NULL ? path : slash + 1;
-    if (strcmp(store == NULL ? path : store + 1, BACKUP_STORE) == 0)
+    const char *name = slash == nullptr ? path : slash + 1;
+    if (strcmp(store == nullptr ? path : store + 1, BACKUP_STORE) == 0)
         return BACKUP_STORE;
-    return backup_is_file_name(name) || strcmp(name, BACKUP_DOCUMENT) == 0 ? name : NULL;
+    return backup_is_file_name(name) || strcmp(name, BACKUP_DOCUMENT) == 0 ? name : nullptr;
 }
 
 static bool create_file(struct backup_unpack *unpack, const char *path, struct error *error)
 {
     char chain[BACKUP_PATH_SIZE];
     const char *name = name_of(path);
-    if (name == NULL || strcmp(name, BACKUP_CHAIN) == 0)
+    if (name == nullptr || strcmp(name, BACKUP_CHAIN) == 0)
         return refuse_entry(path, "has a name that no backup has", error);
     bool is_store = strcmp(name, BACKUP_STORE) == 0;
     if (!is_store && unpack->left > BACKUP_ARCHIVE_PIECE_MAX)

@@ -12,7 +12,7 @@ struct backup_unpack;
 
 // Borrows the path of an empty folder.
 struct backup_unpack *backup_unpack_new(const char *folder);
-void backup_unpack_free(struct backup_unpack *unpack); // accepts NULL; the files stay
+void backup_unpack_free(struct backup_unpack *unpack); // accepts nullptr; the files stay
 // Takes the next bytes. After an error, only backup_unpack_free may follow.
 bool backup_unpack_add(struct backup_unpack *unpack, const uint8_t *bytes, size_t size,
                        struct error *error);

@@ -49,7 +49,7 @@ struct backup_upload *backup_upload_new(const struct backup_machine *machine, bo
 
 void backup_upload_free(struct backup_upload *upload)
 {
-    if (upload == NULL)
+    if (upload == nullptr)
         return;
     backup_unpack_free(upload->unpack);
     if (upload->lock >= 0) {
@@ -115,7 +115,7 @@ bool backup_upload_add(struct backup_upload *upload, const uint8_t *bytes, size_
 static bool make_store(const char *folder, const struct backup_files *files, struct error *error)
 {
     char chain[BACKUP_PATH_SIZE];
-    if (backup_files_find(files, BACKUP_STORE) != NULL)
+    if (backup_files_find(files, BACKUP_STORE) != nullptr)
         return true;
     backup_path(folder, BACKUP_CHAIN, chain);
     backup_remove_folder(chain); // a store that the document does not list is unchecked
@@ -211,8 +211,8 @@ static struct api_identity read_client(const char *folder, struct backup_documen
     struct error ignored;
     struct json *json = backup_read(folder, CLIENT_FILE, &text, &ignored)
                             ? json_parse((const char *)text.data, text.size, CLIENT_TOKENS)
-                            : NULL;
-    if (json != NULL) {
+                            : nullptr;
+    if (json != nullptr) {
         struct json_value root = json_root(json);
         (void)json_to_text(json_get(root, "name"), who.name, sizeof(who.name));
         (void)json_to_text(json_get(root, "token"), who.token, sizeof(who.token));
@@ -255,7 +255,7 @@ bool backup_upload_restore(const char *data, struct error *error)
     backup_path(data, READY_FOLDER, ready);
     bool is_read = backup_document_read(ready, &document, error);
     const struct api_identity who = read_client(ready, &document);
-    bool is_restored = is_read && backup_restore(ready, &document, data, NULL, error);
+    bool is_restored = is_read && backup_restore(ready, &document, data, nullptr, error);
     backup_files_clear(&document.files);
     backup_restore_audit(data, &who, is_restored ? "done" : error->text);
     backup_upload_discard(data);

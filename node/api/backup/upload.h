@@ -20,7 +20,7 @@ struct backup_upload;
 // Copies `machine`, and uses no file yet. Without keeps_identity, the node will create a new
 // identity.
 struct backup_upload *backup_upload_new(const struct backup_machine *machine, bool keeps_identity);
-// Removes its files unless it is committed. Accepts NULL.
+// Removes its files unless it is committed. Accepts nullptr.
 void backup_upload_free(struct backup_upload *upload);
 
 // The steps, in this order. After an error, only backup_upload_free may follow.

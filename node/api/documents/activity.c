@@ -10,7 +10,7 @@ struct activity_page {
 };
 
 static const struct column worker_columns[] = {
-    NESTED("worker", view_active_worker, worker, document_worker_schema, NULL),
+    NESTED("worker", view_active_worker, worker, document_worker_schema, nullptr),
     COLUMN("temperature_c", view_active_worker, temperature_c, ESTIMATE,
            "Temperature of its device in degrees Celsius; null: unknown or hidden.",
            .null = IF_UNSET),
@@ -70,7 +70,7 @@ static void put_activity(const struct document_sources *sources, struct document
     bool has_address = document_value(call, "address")->is_given;
     if (has_address && !document_script(sources, call, "address", &payout))
         return;
-    struct activity_page page = {.history.payout = has_address ? &payout : NULL,
+    struct activity_page page = {.history.payout = has_address ? &payout : nullptr,
                                  .hides_temperatures = !document_shows_power(sources, call)};
     struct view_workers *list = document_workers_state(call);
     const struct script *chosen = page.history.payout;

@@ -119,7 +119,7 @@ static const struct schema credited_schema = SCHEMA(view_credited, credited_colu
 static void put_worker(void *sink, const struct view_worker *worker)
 {
     struct view_worker row = *worker;
-    row.payout = NULL; // the document has the address
+    row.payout = nullptr; // the document has the address
     SINK_PUT(sink, &row);
 }
 
@@ -150,7 +150,7 @@ static const struct column address_columns[] = {
     INLINE(address_page, miner.book.figures, document_figures_schema),
     NESTED("history", address_page, history, document_history_schema,
            "Hashrate and shares over time, the oldest entry first."),
-    LIST("workers", put_workers, document_worker_schema, NULL),
+    LIST("workers", put_workers, document_worker_schema, nullptr),
     NESTED("credited", address_page, earnings.credited, credited_schema,
            "Its recent work in the share-chain, at all nodes together."),
     NESTED("pending", address_page, outlook.weights, pending_schema,
@@ -206,11 +206,11 @@ static void put_address(const struct document_sources *sources, struct document_
         .history = {.payout = &payout},
         .outlook = view_outlook(sources->view, &payout),
     };
-    if (sources->pool->aux_chain != NULL)
+    if (sources->pool->aux_chain != nullptr)
         view_aux_earnings_init(&page.aux, sources->view, &page.miner.book, &state->aux_miners);
     page.earnings = view_earnings(sources->view, &page.miner.book, page.aux.part);
     page.aux.payment = page.earnings.odds.aux_payment;
-    if (sources->notify == NULL ||
+    if (sources->notify == nullptr ||
         !notify_owner_url(sources->notify, &payout, page.notifications_url))
         page.notifications_url[0] = '\0';
     SINK_PUT(sink, &page);

@@ -38,12 +38,12 @@ struct found_row {
 static const struct column found_columns[] = {
     COLUMN("number", found_row, block.find.number, COUNT,
            "Number among the blocks found by this node, from 1."),
-    COLUMN("id", found_row, block.id, BLOCK_ID, NULL, .head = "hash"),
-    COLUMN("height", found_row, block.height, COUNT, NULL, .head = "height"),
+    COLUMN("id", found_row, block.id, BLOCK_ID, nullptr, .head = "hash"),
+    COLUMN("height", found_row, block.height, COUNT, nullptr, .head = "height"),
     COLUMN("value_sats", found_row, block.value_sats, SATS,
            "Value of the coinbase: subsidy and fees.", .head = "COIN"),
     COLUMN("outputs_count", found_row, block.outputs_count, COUNT, OUTPUTS_DOC, .null = IF_ZERO),
-    COLUMN("found_at", found_row, block.find.found_at, TIME, NULL, .head = "found"),
+    COLUMN("found_at", found_row, block.find.found_at, TIME, nullptr, .head = "found"),
     COLUMN("user", found_row, block.find.user, TEXT, "User name of the miner that found it.",
            .head = "by"),
     INLINE(found_row, block.payout_script, document_payee_schema, .doc = DOCUMENT_FINDER_DOC),
@@ -70,7 +70,7 @@ static void put_found_block(struct sink *sink, const struct ledger_block *block)
     const struct document_sources *sources = sink->context;
     struct found_row row = {
         .block = *block,
-        .fate = block->find.has_fate ? block_fate_text(block->find.fate) : NULL,
+        .fate = block->find.has_fate ? block_fate_text(block->find.fate) : nullptr,
         .maturity = view_maturity(sources->view, block),
         .luck = ledger_is_pool_block(block) ? luck_of(block) : NAN,
         .is_aux = block->coin == COIN_AUX,
@@ -89,9 +89,9 @@ struct block_row {
 };
 
 static const struct column pool_block_columns[] = {
-    COLUMN("id", block_row, paid.id, BLOCK_ID, NULL),
+    COLUMN("id", block_row, paid.id, BLOCK_ID, nullptr),
     COLUMN("share", block_row, share, ID, SHARE_DOC, .omit = IF_ZERO),
-    COLUMN("height", block_row, paid.height, COUNT, NULL),
+    COLUMN("height", block_row, paid.height, COUNT, nullptr),
     COLUMN("found_at", block_row, found_at, TIME, FOUND_AT_DOC),
     INLINE(block_row, paid.payout_script, document_payee_schema, .doc = DOCUMENT_FINDER_DOC),
     COLUMN("link_height", block_row, paid.link_height, COUNT,
@@ -127,13 +127,13 @@ static struct block_row make_pool_block(const struct document_sources *sources,
 struct block_page {
     struct hash256 id;
     bool is_aux, is_from_chain;
-    const struct ledger_block *block; // NULL: only the share-chain has it
+    const struct ledger_block *block; // nullptr: only the share-chain has it
 };
 
 static void put_page_found(struct sink *sink, const void *parent)
 {
     const struct block_page *page = parent;
-    if (page->block != NULL && block_is_found_here(page->block))
+    if (page->block != nullptr && block_is_found_here(page->block))
         put_found_block(sink, page->block);
 }
 
@@ -148,7 +148,7 @@ static bool is_known_to_pool(const struct ledger_block *block)
 static void put_page_pool(struct sink *sink, const void *parent)
 {
     const struct ledger_block *block = ((const struct block_page *)parent)->block;
-    if (block == NULL || !is_known_to_pool(block))
+    if (block == nullptr || !is_known_to_pool(block))
         return;
     struct block_row row = make_pool_block(sink->context, block);
     SINK_PUT(sink, &row);
@@ -159,16 +159,16 @@ static void put_page_outputs(struct sink *sink, const void *parent)
 {
     const struct block_page *page = parent;
     const struct ledger_block *block = page->block;
-    if (block == NULL)
+    if (block == nullptr)
         document_put_share_outputs(sink, COIN_OWN, &page->id);
-    else if (block->outputs == NULL)
+    else if (block->outputs == nullptr)
         document_put_share_outputs(sink, block->coin, &block->share);
     else
         document_put_outputs(sink, block->coin, block->outputs, block->outputs_count);
 }
 
 static const struct column block_columns[] = {
-    COLUMN("id", block_page, id, BLOCK_ID, NULL),
+    COLUMN("id", block_page, id, BLOCK_ID, nullptr),
     COLUMN("is_aux", block_page, is_aux, BOOL,
            "True for a block of the auxiliary chain; otherwise missing.", .omit = IF_ZERO),
     COLUMN("is_from_chain", block_page, is_from_chain, BOOL,
@@ -187,16 +187,16 @@ static const struct schema block_schema = SCHEMA(block_page, block_columns, .nam
 static void put_block(const struct document_sources *sources, struct document_call *call,
                       struct sink *sink)
 {
-    struct block_page page = {.block = NULL};
+    struct block_page page = {.block = nullptr};
     struct share_view share;
     document_hash(call, "id", true, &page.id);
     page.block = ledger_find(sources->books->ledger, COIN_AUX, &page.id);
-    page.is_aux = page.block != NULL;
+    page.is_aux = page.block != nullptr;
     if (!page.is_aux)
         page.block = ledger_find(sources->books->ledger, COIN_OWN, &page.id);
-    page.is_from_chain = page.block != NULL && page.block->upkeep.is_stored &&
+    page.is_from_chain = page.block != nullptr && page.block->upkeep.is_stored &&
                          page.block->link_height == 0 && !block_is_found_here(page.block);
-    if (page.block != NULL || sharechain_share(sources->sharechain, &page.id, &share))
+    if (page.block != nullptr || sharechain_share(sources->sharechain, &page.id, &share))
         SINK_PUT(sink, &page);
     else
         document_fail(
@@ -316,8 +316,8 @@ struct lost_row {
 };
 
 static const struct column lost_columns[] = {
-    COLUMN("id", lost_row, block.id, BLOCK_ID, NULL, .head = "hash"),
-    COLUMN("height", lost_row, block.height, COUNT, NULL, .head = "height"),
+    COLUMN("id", lost_row, block.id, BLOCK_ID, nullptr, .head = "hash"),
+    COLUMN("height", lost_row, block.height, COUNT, nullptr, .head = "height"),
     COLUMN("found_at", lost_row, found_at, TIME, FOUND_AT_DOC, .head = "found"),
     COLUMN("value_sats", lost_row, block.value_sats, SATS,
            "Value that its coinbase claims; null: unknown.", .null = UNLESS(lost_row, has_value),
@@ -409,8 +409,8 @@ static const struct column own_columns[] = {
 static const struct schema own_schema = SCHEMA(found_page, own_columns);
 
 static const struct column aux_columns[] = {
-    COLUMN("total", found_page, total, COUNT, NULL),
-    LIST("blocks", put_found_blocks, found_schema, NULL),
+    COLUMN("total", found_page, total, COUNT, nullptr),
+    LIST("blocks", put_found_blocks, found_schema, nullptr),
     COLUMN("next", found_page, next, COUNT,
            "`aux_from` of the next page; null: this is the last one.", .null = IF_ZERO),
     LIST("unseen", put_unseen, unseen_schema,
@@ -442,7 +442,7 @@ static void put_blocks(const struct document_sources *sources, struct document_c
             make_found_page(sources->books->ledger, COIN_OWN, document_number(call, "from"), limit),
         .aux = make_found_page(sources->books->ledger, COIN_AUX, document_number(call, "aux_from"),
                                limit),
-        .has_aux = sources->pool->aux_chain != NULL,
+        .has_aux = sources->pool->aux_chain != nullptr,
     };
     SINK_PUT(sink, &row);
 }

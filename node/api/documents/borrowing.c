@@ -10,13 +10,13 @@
            "the second coin. `standby`: it uses its own daemon. `seeking`: no peer lends a " \
            "usable template. `active`: miners work on a borrowed one, or on empty blocks.", \
            .words = VIEW_BORROW_STATES, \
-           .metric = METRIC_SERIES(prefix "borrowing", "state", NULL, \
+           .metric = METRIC_SERIES(prefix "borrowing", "state", nullptr, \
                                    "1 for the state of borrowing, 0 for the others.")), \
     COLUMN("source", view_borrowing, source, TEXT, \
            "While `active`, else `none`. `trusted`: a node in the key `lender`, or a member of " \
            "a private pool. `empty`: empty blocks, without fees. `stranger` never occurs.", \
            .words = VIEW_BORROW_SOURCES, \
-           .metric = METRIC_SERIES(prefix "borrowing_source", "source", NULL, \
+           .metric = METRIC_SERIES(prefix "borrowing_source", "source", nullptr, \
                                    "1 for the source of borrowed work, 0 for the others.")), \
     COLUMN("allows_empty_blocks", view_borrowing, allows_empty_blocks, BOOL, \
            "True if the node can mine this coin without a daemon and without a lender."), \

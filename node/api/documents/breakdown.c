@@ -23,20 +23,20 @@ static const struct ledger_block *find_block(const struct document_sources *sour
                                              const struct hash256 *id)
 {
     const struct ledger_block *block = ledger_find(sources->books->ledger, COIN_AUX, id);
-    return block != NULL ? block : ledger_find(sources->books->ledger, COIN_OWN, id);
+    return block != nullptr ? block : ledger_find(sources->books->ledger, COIN_OWN, id);
 }
 
-// Reads the saved breakdown, which has only this node's addresses. NULL if the store has none, or
-// the call must wait for the disk.
+// Reads the saved breakdown, which has only this node's addresses. nullptr if the store has none,
+// or the call must wait for the disk.
 static const struct breakdown *read_saved(const struct document_sources *sources,
                                           struct document_call *call,
                                           struct breakdown_request *request)
 {
     breakdown_clear(&request->saved);
     enum found found = breakdowns_read(sources->store, COIN_OWN, &request->id, &request->saved);
-    if (found == FOUND_NO && sources->pool->aux_chain != NULL)
+    if (found == FOUND_NO && sources->pool->aux_chain != nullptr)
         found = breakdowns_read(sources->store, COIN_AUX, &request->id, &request->saved);
-    return document_found(call, found) ? &request->saved : NULL;
+    return document_found(call, found) ? &request->saved : nullptr;
 }
 
 // Returns the state of the request, and finds the block's share. Falls back to the saved breakdown,
@@ -49,16 +49,16 @@ static struct breakdown_request *begin_request(const struct document_sources *so
         return request;
     document_hash(call, "id", true, &request->id);
     const struct ledger_block *block = find_block(sources, &request->id);
-    const struct breakdown *saved = block == NULL ? read_saved(sources, call, request) : NULL;
-    if (block != NULL)
+    const struct breakdown *saved = block == nullptr ? read_saved(sources, call, request) : nullptr;
+    if (block != nullptr)
         request->tally = (struct breakdown_tally){.coin = block->coin, .share = block->share};
-    else if (saved != NULL)
+    else if (saved != nullptr)
         request->tally = (struct breakdown_tally){.coin = saved->coin, .share = saved->share};
     return request;
 }
 
-// Computes the breakdown for all addresses, one step per attempt. NULL if the share-chain lacks the
-// window's links, or if the call needs another attempt or has failed.
+// Computes the breakdown for all addresses, one step per attempt. nullptr if the share-chain lacks
+// the window's links, or if the call needs another attempt or has failed.
 static const struct breakdown *make_whole(const struct document_sources *sources,
                                           struct document_call *call,
                                           struct breakdown_request *request)
@@ -67,17 +67,17 @@ static const struct breakdown *make_whole(const struct document_sources *sources
     struct breakdown_tally *tally = &request->tally;
     struct breakdown made;
     if (!breakdown_is_possible(sources->sharechain, &tally->share))
-        return NULL;
+        return nullptr;
     const struct breakdown *known = breakdowns_find(recent, tally->coin, &tally->share);
-    if (known != NULL)
+    if (known != nullptr)
         return known;
     request->is_admitted = request->is_admitted || document_is_private(call) ||
                            breakdowns_admit_visitor(recent, view_now(sources->view).mono);
     if (!request->is_admitted) {
-        document_fail(call, 429, NULL,
+        document_fail(call, 429, nullptr,
                       "visitors have requested the work behind too many blocks: sign in, or try "
                       "again");
-        return NULL;
+        return nullptr;
     }
     enum tally_result result =
         breakdown_tally_step(tally, sources->sharechain, TALLY_STEP_CREDITS, &made);
@@ -87,7 +87,7 @@ static const struct breakdown *make_whole(const struct document_sources *sources
         document_found(call, FOUND_LATER);
     else
         document_stepped(call, result != TALLY_STEPPED);
-    return result == TALLY_DONE ? breakdowns_add(recent, &made) : NULL;
+    return result == TALLY_DONE ? breakdowns_add(recent, &made) : nullptr;
 }
 
 static void refuse(const struct document_sources *sources, struct document_call *call,
@@ -96,16 +96,16 @@ static void refuse(const struct document_sources *sources, struct document_call 
     const struct ledger_block *block = find_block(sources, &request->id);
     if (call->status != 200)
         return;
-    if (block == NULL && hash_is_zero(&request->tally.share))
+    if (block == nullptr && hash_is_zero(&request->tally.share))
         document_fail(call, 404, "id", "no block of this pool has this hash");
-    else if (block != NULL && block->is_solo)
-        document_fail(call, 404, NULL, "this is a solo block: it pays only its finder");
+    else if (block != nullptr && block->is_solo)
+        document_fail(call, 404, nullptr, "this is a solo block: it pays only its finder");
     else if (hash_is_zero(&request->tally.share))
-        document_fail(call, 404, NULL,
+        document_fail(call, 404, nullptr,
                       "this node has not received the share of this block, so it does not know "
                       "which work the block pays");
     else
-        document_fail(call, 404, NULL,
+        document_fail(call, 404, nullptr,
                       "the links that this block pays have been pruned from this node's "
                       "share-chain, or are from before it joined the pool");
 }
@@ -196,9 +196,9 @@ static const struct schema window_schema =
     SCHEMA(breakdown, window_columns, .name = "BreakdownWindow");
 
 static const struct column head_columns[] = {
-    COLUMN("id", breakdown_page, id, BLOCK_ID, NULL),
+    COLUMN("id", breakdown_page, id, BLOCK_ID, nullptr),
     COLUMN("is_aux", breakdown_page, is_aux, BOOL, "True for a block of the auxiliary chain."),
-    COLUMN("height", breakdown_page, of.height, COUNT, NULL),
+    COLUMN("height", breakdown_page, of.height, COUNT, nullptr),
     NESTED("window", breakdown_page, of, window_schema,
            "The work that the block pays; null: it pays only its finder.",
            .null = UNLESS(breakdown_page, has_window)),
@@ -224,14 +224,15 @@ static void put_breakdown(const struct document_sources *sources, struct documen
 {
     struct breakdown_request *request = begin_request(sources, call);
     bool wants_own = strcmp(document_value(call, "payees")->text, "own") == 0;
-    const struct breakdown *breakdown = wants_own ? NULL : make_whole(sources, call, request);
-    if (breakdown == NULL && call->status == 200)
+    const struct breakdown *breakdown = wants_own ? nullptr : make_whole(sources, call, request);
+    if (breakdown == nullptr && call->status == 200)
         breakdown = read_saved(sources, call, request);
-    if (breakdown != NULL) {
+    if (breakdown != nullptr) {
         struct breakdown_page page = make_page(call, request, breakdown);
         SINK_PUT(sink, &page);
     } else if (wants_own) {
-        document_fail(call, 404, NULL, "this node has saved no figures of its own for this block");
+        document_fail(call, 404, nullptr,
+                      "this node has saved no figures of its own for this block");
     } else {
         refuse(sources, call, request);
     }
@@ -276,7 +277,7 @@ static void put_evidence(const struct document_sources *sources, struct document
     const struct breakdown *whole = make_whole(sources, call, request);
     struct share_view view;
     struct buffer share = BUFFER_ON_STACK(SHARE_SIZE_MAX);
-    if (whole == NULL || !sharechain_share(sources->sharechain, &whole->share, &view) ||
+    if (whole == nullptr || !sharechain_share(sources->sharechain, &whole->share, &view) ||
         !document_found(call, sharechain_share_bytes(sources->sharechain, &whole->share, &share))) {
         refuse(sources, call, request);
         return;

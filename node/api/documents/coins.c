@@ -108,7 +108,8 @@ bool document_coins_find_other(const struct document_sources *sources, enum coin
         const struct chain_params *candidate = document_chain_params(sources, *other);
         if (document_coins_has(sources, *other) &&
             chain_params_is_aux(candidate) != chain_params_is_aux(chain) &&
-            candidate->pow == chain->pow && (candidate->coin == NULL) == (chain->coin == NULL))
+            candidate->pow == chain->pow &&
+            (candidate->coin == nullptr) == (chain->coin == nullptr))
             return true;
     }
     return false;

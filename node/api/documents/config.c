@@ -30,7 +30,7 @@ static void put_values(struct sink *sink, const void *)
                                          [CONFIG_LAYER_FLAG] = "flag"};
     const struct document_sources *sources = sink->context;
     const struct config_row *row;
-    for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
+    for (size_t i = 0; (row = config_row(i)) != nullptr; i++) {
         struct buffer text = buffer_init(CONFIG_LIST_MAX * (CONFIG_TEXT_SIZE + 2) + 1);
         if (row->offset == offsetof(struct config, borrow)) // clients expect 0 or 1, never auto
             write_text(&text, config_borrows(sources->config) ? "1" : "0");

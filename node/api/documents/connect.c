@@ -92,13 +92,13 @@ static const struct schema connect_schema =
 static const char *given_text(const struct document_call *call, const char *name)
 {
     const struct api_value *value = document_value(call, name);
-    return value->is_given ? value->text : NULL;
+    return value->is_given ? value->text : nullptr;
 }
 
 static void put_connect(const struct document_sources *sources, struct document_call *call,
                         struct sink *sink)
 {
-    struct view_connect *page = document_state(call, sizeof(*page), NULL);
+    struct view_connect *page = document_state(call, sizeof(*page), nullptr);
     const struct connect_question question = {.address = given_text(call, "address"),
                                               .aux_address = given_text(call, "aux_address"),
                                               .worker = given_text(call, "worker"),

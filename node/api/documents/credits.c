@@ -14,8 +14,8 @@ struct pool_key {
 };
 
 static const struct column key_columns[] = {
-    COLUMN("name", pool_key, name, TEXT, NULL),
-    COLUMN("value", pool_key, value, TEXT, NULL),
+    COLUMN("name", pool_key, name, TEXT, nullptr),
+    COLUMN("value", pool_key, value, TEXT, nullptr),
 };
 static const struct schema key_schema = SCHEMA(pool_key, key_columns, .shape = SCHEMA_PAIR);
 
@@ -41,16 +41,16 @@ struct credit_row {
 };
 
 static const struct column credit_columns[] = {
-    COLUMN("script", credit_row, script, HEX, NULL),
-    COLUMN("weight", credit_row, weight, DECIMAL, NULL),
+    COLUMN("script", credit_row, script, HEX, nullptr),
+    COLUMN("weight", credit_row, weight, DECIMAL, nullptr),
 };
 static const struct schema credit_schema =
     SCHEMA(credit_row, credit_columns, .shape = SCHEMA_TUPLE);
 
 static const struct column share_columns[] = {
-    COLUMN("id", credit_row, id, ID, NULL),
-    COLUMN("script", credit_row, script, HEX, NULL),
-    COLUMN("weight", credit_row, weight, DECIMAL, NULL),
+    COLUMN("id", credit_row, id, ID, nullptr),
+    COLUMN("script", credit_row, script, HEX, nullptr),
+    COLUMN("weight", credit_row, weight, DECIMAL, nullptr),
 };
 static const struct schema share_schema = SCHEMA(credit_row, share_columns, .shape = SCHEMA_TUPLE);
 
@@ -104,22 +104,22 @@ static void put_link_credits(struct sink *sink, const void *parent)
 }
 
 static const struct column link_columns[] = {
-    COLUMN("height", credited_link, view.height, COUNT, NULL),
-    COLUMN("id", credited_link, view.id, ID, NULL),
+    COLUMN("height", credited_link, view.height, COUNT, nullptr),
+    COLUMN("id", credited_link, view.id, ID, nullptr),
     COLUMN("anchor", credited_link, view.anchor, ID, "Id of the link before it."),
-    COLUMN("time", credited_link, view.time, TIME, NULL),
+    COLUMN("time", credited_link, view.time, TIME, nullptr),
     COLUMN("tip", credited_link, view.tip, BLOCK_ID, "The coin block that the link builds on."),
-    COLUMN("tip_height", credited_link, view.tip_height, INTEGER, NULL),
-    COLUMN("tip_bits", credited_link, tip_bits, BITS, NULL, .omit = IF_ZERO),
+    COLUMN("tip_height", credited_link, view.tip_height, INTEGER, nullptr),
+    COLUMN("tip_bits", credited_link, tip_bits, BITS, nullptr, .omit = IF_ZERO),
     COLUMN("fast_above", credited_link, pace.fast_above, COUNT,
            "U of the tip's branch, from which its level follows; absent without one.",
            .omit = IF_ZERO),
-    COLUMN("link_bits", credited_link, view.link_bits, BITS, NULL),
+    COLUMN("link_bits", credited_link, view.link_bits, BITS, nullptr),
     COLUMN("work", credited_link, view.work, DECIMAL, "Of the chain up to this link."),
     COLUMN("weight", credited_link, weight, DECIMAL, "Of the link's own share."),
-    COLUMN("is_detached", credited_link, view.is_detached, BOOL, NULL),
+    COLUMN("is_detached", credited_link, view.is_detached, BOOL, nullptr),
     COLUMN("script", credited_link, script, HEX, "Payout script of the finder."),
-    COLUMN("grains", credited_link, view.grains_count, COUNT, NULL),
+    COLUMN("grains", credited_link, view.grains_count, COUNT, nullptr),
     LIST("included", put_included, share_schema, "Shares that it credits besides its own."),
     LIST("credits", put_link_credits, credit_schema, "Credits by payout script."),
 };
@@ -144,8 +144,8 @@ static void put_links(struct sink *sink, const void *parent)
            sharechain_link_at(sources->sharechain, (uint32_t)height, &row.view);
          height++) {
         const struct header_node *tip = header_chain_find(headers, &row.view.tip);
-        row.tip_bits = tip != NULL ? header_chain_plain_bits(headers, tip) : 0;
-        row.pace = tip != NULL ? tip->pace : PACE_USUAL;
+        row.tip_bits = tip != nullptr ? header_chain_plain_bits(headers, tip) : 0;
+        row.pace = tip != nullptr ? tip->pace : PACE_USUAL;
         row.weight = sharechain_link_weight(sources->sharechain, &row.view.id);
         row.script =
             (struct column_bytes){row.view.payout_script.bytes, row.view.payout_script.size};
@@ -155,8 +155,8 @@ static void put_links(struct sink *sink, const void *parent)
 }
 
 static const struct column tip_columns[] = {
-    COLUMN("height", link_view, height, COUNT, NULL),
-    COLUMN("id", link_view, id, ID, NULL),
+    COLUMN("height", link_view, height, COUNT, nullptr),
+    COLUMN("id", link_view, id, ID, nullptr),
 };
 static const struct schema tip_schema = SCHEMA(link_view, tip_columns);
 
@@ -223,8 +223,8 @@ struct loose_row {
 };
 
 static const struct column loose_columns[] = {
-    LIST("shares", put_loose_shares, share_schema, NULL),
-    COLUMN("count", loose_row, count, COUNT, NULL),
+    LIST("shares", put_loose_shares, share_schema, nullptr),
+    COLUMN("count", loose_row, count, COUNT, nullptr),
     COLUMN("is_complete", loose_row, is_complete, BOOL, "False if the list is cut off."),
 };
 static const struct schema loose_schema = SCHEMA(loose_row, loose_columns);

@@ -17,7 +17,7 @@ void document_call_init(struct document_call *call, const struct document *docum
     call->document = document;
     call->role = role;
     call->status = 200;
-    call->parameter = NULL;
+    call->parameter = nullptr;
     call->accepts_parts = call->has_parts = false;
     error_clear(&call->detail);
     assert(document->route.parameters_count <= API_PARAMETERS_MAX);
@@ -34,15 +34,15 @@ bool document_found(struct document_call *call, enum found found)
 
 void document_progress_clear(struct document_progress *progress)
 {
-    if (progress->clear != NULL)
+    if (progress->clear != nullptr)
         progress->clear(progress->state);
     free(progress->state);
-    *progress = (struct document_progress){.state = NULL};
+    *progress = (struct document_progress){.state = nullptr};
 }
 
 void *document_state(struct document_call *call, size_t size, void (*clear)(void *state))
 {
-    if (call->progress->state == NULL)
+    if (call->progress->state == nullptr)
         *call->progress = (struct document_progress){.state = memory_new(1, size), .clear = clear};
     return call->progress->state;
 }
@@ -83,10 +83,10 @@ bool document_set(struct document_call *call, const char *name, const char *text
     const struct document *document = call->document;
     const struct api_parameter *parameter =
         api_parameter_find(document->route.parameters, document->route.parameters_count, name);
-    if (parameter == NULL) {
+    if (parameter == nullptr) {
         char known[128];
         list_parameters(document, known, sizeof(known));
-        document_fail(call, 400, NULL, "unknown parameter \"%.40s\": \"%s\" accepts %s", name,
+        document_fail(call, 400, nullptr, "unknown parameter \"%.40s\": \"%s\" accepts %s", name,
                       document->route.name, known);
         return false;
     }
@@ -103,7 +103,7 @@ const struct api_value *document_value(const struct document_call *call, const c
     const struct document *document = call->document;
     const struct api_parameter *parameter =
         api_parameter_find(document->route.parameters, document->route.parameters_count, name);
-    assert(parameter != NULL);
+    assert(parameter != nullptr);
     return &call->values[parameter - document->route.parameters];
 }
 
@@ -135,7 +135,7 @@ bool document_coin(const struct document_sources *sources, struct document_call 
                    enum coin *coin)
 {
     *coin = strcmp(document_value(call, "coin")->text, "aux") == 0 ? COIN_AUX : COIN_OWN;
-    if (*coin == COIN_OWN || sources->pool->aux_chain != NULL)
+    if (*coin == COIN_OWN || sources->pool->aux_chain != nullptr)
         return true;
     document_fail(call, 400, "coin", "this pool has no auxiliary chain");
     return false;
@@ -200,7 +200,7 @@ static void write_json(const struct document_sources *sources, struct document_c
     const struct sink_format for_visitors = document_visitors_format();
     if (call->document->has_private_part && !document_is_private(call))
         sink.format = &for_visitors;
-    if (call->document->put != NULL)
+    if (call->document->put != nullptr)
         call->document->put(sources, call, &sink);
     else
         SINK_PUT(&sink, call);
@@ -222,16 +222,16 @@ enum found document_attempt(const struct document_sources *sources, struct docum
     progress->has_steps_left = false;
     if (call->has_parts)
         call->document->write_part(sources, call, out);
-    else if (call->document->write_csv != NULL)
+    else if (call->document->write_csv != nullptr)
         call->document->write_csv(sources, call, out);
     else
         write_json(sources, call, out);
-    call->progress = NULL;
+    call->progress = nullptr;
     if (call->status != DOCUMENT_LATE && !call->has_parts &&
         !(call->status == 200 && call->keeps_state))
         document_progress_clear(progress);
     if (call->status == 200 && out->failed)
-        document_fail(call, 500, NULL, "the document is too large");
+        document_fail(call, 500, nullptr, "the document is too large");
     if (call->status == 200)
         return FOUND_YES;
     buffer_reset(out);

@@ -24,9 +24,9 @@ struct document_sources {
     const struct books *books;
     struct sharechain *sharechain;
     struct store *store;
-    const struct access *access; // NULL in tests without accounts
-    struct notify *notify;       // NULL in tests without notifications
-    struct exporter *exporter;   // NULL in tests without traces
+    const struct access *access; // nullptr in tests without accounts
+    struct notify *notify;       // nullptr in tests without notifications
+    struct exporter *exporter;   // nullptr in tests without traces
 };
 
 // Size limit of a document.
@@ -57,7 +57,7 @@ struct document_call {
     enum api_role role;                          // the caller's role
     struct ip client;                            // address of an HTTP client; else family IP_NONE
     int status;                                  // 200, unless the document could not be made
-    const char *parameter;                       // the invalid parameter, or NULL
+    const char *parameter;                       // the invalid parameter, or nullptr
     struct error detail;                         // a sentence, unless status is 200
     size_t notes_count; // number of notes on a CSV file, even if its format omits them
     bool accepts_parts; // set by a caller that can send the answer in parts
@@ -75,7 +75,7 @@ struct document {
     bool has_private_part;  // higher roles see more than the public
     bool has_lasting_state; // it depends only on the parameters and on the payment records
     // Puts the row of the route's schema, or calls document_fail. The sink's context is `sources`.
-    // NULL if all columns have functions: the call itself is then the row.
+    // nullptr if all columns have functions: the call itself is then the row.
     void (*put)(const struct document_sources *sources, struct document_call *call,
                 struct sink *sink);
     document_csv_writer *write_csv; // instead of `put`, for a CSV file; HTTP API only
@@ -106,13 +106,13 @@ uint64_t document_number(const struct document_call *call, const char *name);
 // For a writer that has read the disk: true for FOUND_YES. FOUND_LATER sets the status
 // DOCUMENT_LATE; the writer may then return at once. Functions of columns use sink_found instead.
 bool document_found(struct document_call *call, enum found found);
-// The writer's own state, which is zeroed at the first attempt. `clear` may be NULL.
+// The writer's own state, which is zeroed at the first attempt. `clear` may be nullptr.
 void *document_state(struct document_call *call, size_t size, void (*clear)(void *state));
 // For a writer that has done a step: returns `is_done`. Else the call is repeated in the next turn,
 // and the writer returns at once.
 bool document_stepped(struct document_call *call, bool is_done);
 // Fails the call, unless its status is DOCUMENT_LATE: 404 not found, 409 outdated, 429 too often.
-// The sentence says what is wrong and what would be valid. parameter may be NULL.
+// The sentence says what is wrong and what would be valid. parameter may be nullptr.
 void document_fail(struct document_call *call, int status, const char *parameter,
                    const char *format, ...) __attribute__((format(printf, 4, 5)));
 

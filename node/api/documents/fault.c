@@ -49,14 +49,14 @@ static void put_kinds(struct sink *sink, const void *parent)
 }
 
 static const struct column kind_columns[] = {
-    COLUMN("device", view_kind, name, TEXT, NULL),
-    COLUMN("protocol", view_kind, protocol, TEXT, NULL),
-    COLUMN("user_agent", view_kind, user_agent, TEXT, NULL),
-    COLUMN("connections", view_kind, connections, COUNT, NULL),
-    NESTED("shares", view_kind, shares, document_shares_schema, NULL),
+    COLUMN("device", view_kind, name, TEXT, nullptr),
+    COLUMN("protocol", view_kind, protocol, TEXT, nullptr),
+    COLUMN("user_agent", view_kind, user_agent, TEXT, nullptr),
+    COLUMN("connections", view_kind, connections, COUNT, nullptr),
+    NESTED("shares", view_kind, shares, document_shares_schema, nullptr),
 };
 static const struct schema kind_schema = SCHEMA(view_kind, kind_columns);
-static const struct column kinds_columns[] = {LIST("kinds", put_kinds, kind_schema, NULL)};
+static const struct column kinds_columns[] = {LIST("kinds", put_kinds, kind_schema, nullptr)};
 static const struct schema kinds_schema = SCHEMA(view_kinds, kinds_columns);
 
 struct text_file {
@@ -116,7 +116,7 @@ static void put_recording(const struct document_sources *sources, struct documen
     struct buffer text = buffer_init(DOCUMENT_SIZE_MAX);
     write_text(&text, "PRIVATE: do not publish this file. It links your payout address and shares "
                       "to your devices.\nThe fault report has a version without these.\n\n");
-    conversation_write(view_recording(sources->view), view_now(sources->view), NULL, &text);
+    conversation_write(view_recording(sources->view), view_now(sources->view), nullptr, &text);
     put_and_clear(sink, &text);
 }
 

@@ -30,12 +30,12 @@ struct verdict_counts {
 // have the name "Shares" and must agree.
 #define ALWAYS(key, verdict, text) \
     COLUMN(key, verdict_counts, of[verdict], COUNT, text, .omit = IF_UNSET, \
-           .metric = METRIC_SERIES("shoal_shares_total", "verdict", key, NULL))
+           .metric = METRIC_SERIES("shoal_shares_total", "verdict", key, nullptr))
 #define SHARES_DOC "Submitted shares by verdict; documents on single miners omit zeros."
 // clang-format on
 
 static const struct column shares_columns[] = {
-    COLUMN("accepted", verdict_counts, of[STRATUM_ACCEPTED], COUNT, NULL),
+    COLUMN("accepted", verdict_counts, of[STRATUM_ACCEPTED], COUNT, nullptr),
     REJECTIONS(UNLESS_ZERO),
 };
 static_assert(sizeof(shares_columns) / sizeof(*shares_columns) == STRATUM_VERDICTS_COUNT,
@@ -44,7 +44,7 @@ const struct schema document_shares_schema =
     SCHEMA(verdict_counts, shares_columns, .name = "Shares", .doc = SHARES_DOC);
 
 static const struct column node_shares_columns[] = {
-    COLUMN("accepted", verdict_counts, of[STRATUM_ACCEPTED], COUNT, NULL,
+    COLUMN("accepted", verdict_counts, of[STRATUM_ACCEPTED], COUNT, nullptr,
            .metric = METRIC_SERIES("shoal_shares_total", "verdict", "accepted",
                                    "Shares of this node's miners by verdict.")),
     REJECTIONS(ALWAYS),
@@ -88,10 +88,10 @@ struct stretch_row {
 };
 
 static const struct column stretch_columns[] = {
-    COLUMN("begins_at", stretch_row, begins_at, TIME, NULL),
-    COLUMN("hashrate", stretch_row, hashrate, ESTIMATE, NULL, .null = IF_UNSET),
-    COLUMN("accepted", stretch_row, accepted, COUNT, NULL),
-    COLUMN("rejected", stretch_row, rejected, COUNT, NULL),
+    COLUMN("begins_at", stretch_row, begins_at, TIME, nullptr),
+    COLUMN("hashrate", stretch_row, hashrate, ESTIMATE, nullptr, .null = IF_UNSET),
+    COLUMN("accepted", stretch_row, accepted, COUNT, nullptr),
+    COLUMN("rejected", stretch_row, rejected, COUNT, nullptr),
 };
 static const struct schema stretch_schema =
     SCHEMA(stretch_row, stretch_columns, .shape = SCHEMA_TUPLE, .name = "Stretch",
@@ -158,7 +158,7 @@ static void put_hour(struct sink *sink, const void *history)
 {
     const struct document_sources *sources = sink->context;
     const struct document_history *of = history;
-    struct miner_span span = {MINER_HOUR, view_now(sources->view), NULL};
+    struct miner_span span = {MINER_HOUR, view_now(sources->view), nullptr};
     miner_book_each_stretch(sources->books->miner_book, of->payout, &span, put_moment,
                             &(struct hour_walk){sink, wall_seconds(span.now.wall)});
 }

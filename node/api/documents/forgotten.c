@@ -33,7 +33,7 @@ static enum found find_unknown(const struct document_sources *sources, int64_t s
     for (walk->coin = COIN_OWN; walk->coin < COINS_RECORDED_MAX; walk->coin++) {
         if (!document_coins_has(sources, walk->coin))
             continue;
-        payment_walk_resume(walk, NULL);
+        payment_walk_resume(walk, nullptr);
         for (size_t i = 0; i < PAGES_MAX && !walk->is_done; i++) {
             struct payment_page page;
             enum found found = payment_walk_read(sources->store, walk, &page);

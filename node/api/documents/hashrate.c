@@ -64,7 +64,7 @@ struct hashrate_step {
 };
 
 static const struct column step_columns[] = {
-    COLUMN(NULL, hashrate_step, hashrate, ESTIMATE, NULL, .has_min = true),
+    COLUMN(nullptr, hashrate_step, hashrate, ESTIMATE, nullptr, .has_min = true),
 };
 static const struct schema step_schema = SCHEMA(hashrate_step, step_columns, .shape = SCHEMA_VALUE);
 
@@ -78,7 +78,7 @@ static void put_steps(struct sink *sink, const void *parent)
 }
 
 static const struct column hashrate_columns[] = {
-    COLUMN("span", hashrate_history, span, TEXT, NULL, .words = SPAN_WORDS),
+    COLUMN("span", hashrate_history, span, TEXT, nullptr, .words = SPAN_WORDS),
     COLUMN("step_s", hashrate_history, step_s, COUNT, "Duration of each step."),
     COLUMN("step_links", hashrate_history, step_links, COUNT,
            "Links in an average step: the fewer, the more a step depends on luck."),

@@ -54,7 +54,7 @@ static void complete_address(const char *given, uint16_t port, char out[INVITATI
     const char *colon = strrchr(given, ':');
     if (ip_parse(given, &ip))
         ip_port_to_text(&ip, port, out);
-    else if (colon == NULL || strchr(colon, ']') != NULL)
+    else if (colon == nullptr || strchr(colon, ']') != nullptr)
         snprintf(out, INVITATION_SEED_SIZE, "%s:%u", given, (unsigned)port);
     else
         snprintf(out, INVITATION_SEED_SIZE, "%s", given);
@@ -94,7 +94,7 @@ static void put_invitation(const struct document_sources *sources, struct docume
 {
     struct view_discovery own = view_discovery(sources->view, true);
     struct invitation invitation = {.has_rendezvous = own.has_rendezvous};
-    struct invitation_page page = {.problem = NULL};
+    struct invitation_page page = {.problem = nullptr};
     if (!own.has_identity) {
         page.problem = "the node is still making its identity: try again in a minute";
     } else if (!add_own_seed(&own, call, &invitation, &page)) {
@@ -108,9 +108,9 @@ static void put_invitation(const struct document_sources *sources, struct docume
     add_pool(sources, &invitation);
     page.has_secret = invitation.secret[0] != '\0';
     page.has_rendezvous = invitation.has_rendezvous;
-    if (page.problem == NULL && invitation.seeds_count == 0 && !invitation.has_rendezvous)
+    if (page.problem == nullptr && invitation.seeds_count == 0 && !invitation.has_rendezvous)
         page.problem = own.is_behind_proxy ? BEHIND_PROXY : NO_WAY_IN;
-    bool fits = page.problem != NULL || invitation_encode(&invitation, page.text);
+    bool fits = page.problem != nullptr || invitation_encode(&invitation, page.text);
     assert(fits); // an invitation with at most one seed always fits
     SINK_PUT(sink, &page);
     invitation_clear(&invitation);

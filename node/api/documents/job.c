@@ -7,7 +7,7 @@ static const struct column aux_job_columns[] = {
            "Height of the block; null: the jobs have no auxiliary work.", .null = IF_ZERO),
     COLUMN("is_stale", view_aux_job, is_stale, BOOL,
            "True if the block may be outdated: the auxiliary daemons have failed or are behind."),
-    COLUMN("value_sats", view_aux_job, value_sats, SATS, NULL),
+    COLUMN("value_sats", view_aux_job, value_sats, SATS, nullptr),
     COLUMN("outputs", view_aux_job, outputs, COUNT, "Number of payouts.", .min = 1),
     COLUMN("is_solo", view_aux_job, is_solo, BOOL,
            "True while a block pays only the miner that finds it."),

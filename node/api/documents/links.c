@@ -10,8 +10,8 @@ struct link_row {
 
 static const struct column link_columns[] = {
     COLUMN("height", link_row, view.height, COUNT, "Height in the share-chain."),
-    COLUMN("id", link_row, view.id, ID, NULL),
-    COLUMN("time", link_row, view.time, TIME, NULL),
+    COLUMN("id", link_row, view.id, ID, nullptr),
+    COLUMN("time", link_row, view.time, TIME, nullptr),
     INLINE(link_row, view.payout_script, document_payee_schema, .doc = DOCUMENT_FINDER_DOC),
     COLUMN("grains", link_row, view.grains_count, COUNT,
            "Shares that the link credits besides its own."),
@@ -31,7 +31,7 @@ static struct link_row make_link(const struct document_sources *sources,
 {
     const struct ledger_block *block = ledger_find(sources->books->ledger, COIN_OWN, &view->id);
     return (struct link_row){*view, sharechain_link_weight(sources->sharechain, &view->id),
-                             block != NULL && block_is_found_here(block)};
+                             block != nullptr && block_is_found_here(block)};
 }
 
 struct links_page {

@@ -23,7 +23,7 @@ struct luck_span {
 };
 
 static const struct column span_columns[] = {
-    COLUMN("name", luck_span, name, TEXT, NULL, .words = "day week all", .head = "period"),
+    COLUMN("name", luck_span, name, TEXT, nullptr, .words = "day week all", .head = "period"),
     COLUMN("since", luck_span, since, TIME,
            "When the span begins: not before the oldest link whose credits are known."),
     COLUMN("found", luck_span, found, COUNT, "Blocks of its own coin that the pool found.",
@@ -45,7 +45,7 @@ static double block_work_at(const struct document_sources *sources, const struct
 {
     struct header_chain *headers = sharechain_headers(sources->sharechain);
     const struct header_node *header = header_chain_find(headers, &link->tip);
-    if (header == NULL)
+    if (header == nullptr)
         return 0;
     return ledger_block_work(header_is_last_slow(header)
                                  ? header_chain_required_bits(headers, header, header->time)
@@ -226,7 +226,7 @@ static void put_round(struct sink *sink, const void *)
 }
 
 static const struct column luck_columns[] = {
-    LIST("spans", put_spans, span_schema, NULL),
+    LIST("spans", put_spans, span_schema, nullptr),
     NESTED_BY("round", put_round, round_schema, "The work of the pool since its last block."),
 };
 static const struct schema luck_schema = SCHEMA(document_call, luck_columns, .name = "Luck");

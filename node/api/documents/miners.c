@@ -80,7 +80,7 @@ static const struct column session_columns[] = {
            "The same for the auxiliary chain; 0 in a pool without one.", .head = "aux blocks"),
     COLUMN("work_accepted", view_connection, session.work_accepted, ESTIMATE,
            "Work of all accepted shares, in hashes."),
-    COLUMN("connected_at", view_connection, session.connected_at, TIME, NULL),
+    COLUMN("connected_at", view_connection, session.connected_at, TIME, nullptr),
     COLUMN("share_at", view_connection, session.share_at, TIME,
            "When the last accepted share came; 0: none yet.", .head = "last share"),
     COLUMN("bytes_queued", view_connection, session.bytes_queued, COUNT,
@@ -106,7 +106,7 @@ static void put_sessions(struct sink *sink, const void *parent)
         if (!view_sessions_find(&page->list, sources->view, i, &row))
             continue;
         if (!page->is_private)
-            row.session.address = NULL;
+            row.session.address = nullptr;
         SINK_PUT(sink, &row);
     }
 }
@@ -172,7 +172,7 @@ static void put_refusals(struct sink *sink, const void *parent)
     const struct document_sources *sources = sink->context;
     const struct miners_page *page = parent;
     struct refusal_visit visit = {
-        sink, {.is_private = page->is_private, .has_aux = sources->pool->aux_chain != NULL}};
+        sink, {.is_private = page->is_private, .has_aux = sources->pool->aux_chain != nullptr}};
     view_each_refused(sources->view, put_refusal, &visit);
 }
 
@@ -213,15 +213,16 @@ static void put_miners(const struct document_sources *sources, struct document_c
     if (has_address && !document_script(sources, call, "address", &payout))
         return;
     struct view_sessions *list = document_state(call, sizeof(*list), clear_sessions);
-    if (!document_stepped(
-            call, view_sessions_step(list, sources->view, has_address ? &payout : NULL,
-                                     worker->is_given ? worker->text : NULL, document_range(call))))
+    if (!document_stepped(call,
+                          view_sessions_step(list, sources->view, has_address ? &payout : nullptr,
+                                             worker->is_given ? worker->text : nullptr,
+                                             document_range(call))))
         return;
     struct miners_page page = {
         .is_private = document_is_private(call),
         .list = *list,
-        .workers = miner_book_count_workers(sources->books->miner_book, NULL, now),
-        .bans = {document_is_private(call) ? put_miner_bans : NULL},
+        .workers = miner_book_count_workers(sources->books->miner_book, nullptr, now),
+        .bans = {document_is_private(call) ? put_miner_bans : nullptr},
     };
     if (page.is_private)
         page.payee = view_upstream_payee(sources->view);

@@ -19,16 +19,16 @@ static const struct column entry_columns[] = {
     COLUMN("until", notified_row, entry.until, TIME,
            "When that ended; null: not yet, or other events.", .null = IF_ZERO),
     COLUMN("event", notified_row, event, TEXT, "Kind of the event, as webhooks get it."),
-    COLUMN("level", notified_row, level, TEXT, NULL, .words = "problem good info"),
-    COLUMN("title", notified_row, entry.title, TEXT, NULL),
-    COLUMN("text", notified_row, entry.text, TEXT, NULL),
+    COLUMN("level", notified_row, level, TEXT, nullptr, .words = "problem good info"),
+    COLUMN("title", notified_row, entry.title, TEXT, nullptr),
+    COLUMN("text", notified_row, entry.text, TEXT, nullptr),
     COLUMN("code", notified_row, entry.code, TEXT,
            "Kind of a problem of the node, as in the banner; null: other events.", .null = IF_ZERO),
 };
 static const struct schema entry_schema = SCHEMA(notified_row, entry_columns);
 
 struct notified_page {
-    const struct script *payout; // NULL: the node
+    const struct script *payout; // nullptr: the node
     uint64_t from, limit;
     bool shows_power, is_private;
     struct document_next *next;
@@ -68,7 +68,7 @@ static void put_entries(struct sink *sink, const void *parent)
 {
     const struct document_sources *sources = sink->context;
     const struct notified_page *page = parent;
-    if (sources->notify != NULL)
+    if (sources->notify != nullptr)
         history_each(notify_history(sources->notify), page->payout, page->from, put_entry,
                      &(struct notified_walk){.sink = sink, .page = page});
 }
@@ -88,7 +88,7 @@ static void put_notified(const struct document_sources *sources, struct document
     uint64_t from = document_number(call, "from");
     if (has_address && !document_script(sources, call, "address", &payout))
         return;
-    struct notified_page page = {.payout = has_address ? &payout : NULL,
+    struct notified_page page = {.payout = has_address ? &payout : nullptr,
                                  .from = from == 0 ? UINT64_MAX : from,
                                  .limit = document_number(call, "limit"),
                                  .shows_power = document_shows_power(sources, call),

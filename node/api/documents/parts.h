@@ -143,7 +143,7 @@ extern const struct schema document_upgrade_schema;
 
 // The list of banned addresses.
 struct document_bans {
-    void (*put)(struct sink *sink); // calls document_put_ban for each; NULL: the list is empty
+    void (*put)(struct sink *sink); // calls document_put_ban for each; nullptr: the list is empty
 };
 extern const struct schema document_bans_schema;
 void document_put_ban(void *sink, const struct ip *address, struct wall_time until);
@@ -156,8 +156,8 @@ extern const struct schema document_figures_schema;
 
 // The hashrate and shares of an address over time, or of one of its workers.
 struct document_history {
-    const struct script *payout; // NULL: all addresses
-    const char *worker;          // NULL: all
+    const struct script *payout; // nullptr: all addresses
+    const char *worker;          // nullptr: all
 };
 extern const struct schema document_history_schema, document_worker_history_schema;
 // Like document_history_schema, plus the last hour. Not available for a worker.

@@ -57,7 +57,7 @@ static const struct schema aux_text_schema = SCHEMA(payee_row, aux_text_columns)
 static void put_aux_address(struct sink *sink, const void *script)
 {
     const struct document_sources *sources = sink->context;
-    if (sources->pool->aux_chain != NULL)
+    if (sources->pool->aux_chain != nullptr)
         put_payee(sink, COIN_AUX, script);
 }
 

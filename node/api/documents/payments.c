@@ -156,8 +156,8 @@ static struct paid_sums_row make_sums(const struct document_sources *sources,
 static const struct column sum_columns[] = {
     COLUMN("period", sum_row, period, TEXT, "Such as 2026-12-31, 2026-12 or 2026.",
            .head = "month"),
-    COLUMN("payments", sum_row, payments, COUNT, NULL, .min = 1, .head = "payments"),
-    COLUMN("amount_sats", sum_row, amount_sats, SATS, NULL, .head = "COIN"),
+    COLUMN("payments", sum_row, payments, COUNT, nullptr, .min = 1, .head = "payments"),
+    COLUMN("amount_sats", sum_row, amount_sats, SATS, nullptr, .head = "COIN"),
 };
 static const struct schema sum_schema = SCHEMA(sum_row, sum_columns);
 

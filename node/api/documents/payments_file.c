@@ -197,12 +197,12 @@ static void add_miners(const struct document_sources *sources, struct document_c
     for (size_t i = 0; i < page.runs_count && call->status == 200; i++) {
         const struct payment_run *run = &page.runs[i];
         struct document_paid_payee payee = {.payee = {walk->coin, &run->script}};
-        if (walk->filter != NULL)
+        if (walk->filter != nullptr)
             document_found(call, document_find_miner(sources, &payee));
         bool is_guest = payee.is_known_here && !payee.is_own;
         if (is_guest)
             add_guest(sources, payee.payee, out);
-        if (walk->filter != NULL && !payee.is_known_here)
+        if (walk->filter != nullptr && !payee.is_known_here)
             note_login(sources, payee.payee, file);
         else if (!is_guest || !out->omits_guests)
             add_rows(sources, payee.payee, &page.payments.items[run->first], run->count, file);
@@ -210,7 +210,7 @@ static void add_miners(const struct document_sources *sources, struct document_c
     payment_page_clear(&page);
 }
 
-// Resumes the walk at the cursor, trying each recorded coin from `first` on. With a NULL cursor,
+// Resumes the walk at the cursor, trying each recorded coin from `first` on. With a nullptr cursor,
 // begins at the first such coin. False if none fits.
 static bool resume(const struct document_sources *sources, struct payment_walk *walk,
                    enum coin first, const char *cursor)
@@ -253,24 +253,25 @@ static void read_miners_page(const struct document_sources *sources, struct docu
     if (!document_period_read(call, &period))
         return;
     document_period_bounds(&period, &walk.since_s, &walk.end_s);
-    if (!resume(sources, &walk, COIN_OWN, after->is_given ? after->text : NULL)) {
+    if (!resume(sources, &walk, COIN_OWN, after->is_given ? after->text : nullptr)) {
         refuse_cursor(call);
         return;
     }
     page->omits_guests = strcmp(document_value(call, "miners")->text, "own") == 0;
     miners.coin = walk.coin;
-    walk.filter = strcmp(document_value(call, "miners")->text, "all") == 0 ? NULL : filter_miners;
-    page->scope = scope_of(sources, call, walk.filter == NULL);
+    walk.filter =
+        strcmp(document_value(call, "miners")->text, "all") == 0 ? nullptr : filter_miners;
+    page->scope = scope_of(sources, call, walk.filter == nullptr);
     add_miners(sources, call, &walk, page);
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
         if (document_coins_has(sources, coin))
             document_each_gap(sources, coin, &period, after->is_given ? add_later_gap : add_gap,
                               &page->file);
     }
-    if (walk.filter != NULL && !after->is_given)
+    if (walk.filter != nullptr && !after->is_given)
         document_note_forgotten(sources, call, &period, &page->file);
     free(miners.known.items);
-    if (!walk.is_done || resume(sources, &walk, walk.coin + 1, NULL))
+    if (!walk.is_done || resume(sources, &walk, walk.coin + 1, nullptr))
         payment_walk_write_cursor(&walk, page->next);
 }
 
@@ -321,7 +322,7 @@ static const struct schema page_schema = SCHEMA(file_page, page_columns, .name =
 static void put_page(const struct document_sources *sources, struct document_call *call,
                      struct sink *sink)
 {
-    struct file_page page = {.chain = NULL};
+    struct file_page page = {.chain = nullptr};
     view_node_name(sources->view, document_is_private(call), page.node);
     if (document_value(call, "address")->is_given)
         read_address_page(sources, call, &page);
@@ -385,7 +386,7 @@ static void read_price(const struct document_sources *sources, struct document_c
         return;
     for (enum coin each = COIN_OWN; each < COINS_RECORDED_MAX; each++)
         chains[each] =
-            document_coins_has(sources, each) ? document_chain_params(sources, each) : NULL;
+            document_coins_has(sources, each) ? document_chain_params(sources, each) : nullptr;
     if (!coin_prices_read(&file->prices[coin], &input, &error) ||
         !payment_csv_check_prices(file, &error))
         document_fail(call, 400, parameter, "\"%s\": %s", parameter, error.text);
@@ -427,12 +428,12 @@ static bool begin_pass(const struct document_sources *sources, struct document_c
     payment_csv_set_format(file, document_value(call, "format")->text);
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++)
         file->labels[coin] =
-            document_coins_has(sources, coin) ? document_coin_label(sources, coin) : NULL;
+            document_coins_has(sources, coin) ? document_coin_label(sources, coin) : nullptr;
     return begin_file(sources, call, &pass->payments) &&
            read_prices(sources, call, &pass->payments, file);
 }
 
-// Appends the next batch of rows to `kept`, and the notes after the last. NULL if the call has
+// Appends the next batch of rows to `kept`, and the notes after the last. nullptr if the call has
 // failed or is late.
 static struct file_pass *write_batch(const struct document_sources *sources,
                                      struct document_call *call)
@@ -441,7 +442,7 @@ static struct file_pass *write_batch(const struct document_sources *sources,
     struct view_payments *paid = &pass->payments.paid;
     if ((!pass->payments.has_begun && !begin_pass(sources, call, pass)) ||
         !document_found(call, view_payments_next(sources->view, paid)))
-        return NULL;
+        return nullptr;
     for (const struct view_paid *at = paid->payees; at < paid->payees + paid->count; at++)
         add_rows(sources, (struct view_payee){at->coin, &at->script}, at->list.items, at->ready,
                  &pass->file);
@@ -451,13 +452,13 @@ static struct file_pass *write_batch(const struct document_sources *sources,
     return pass;
 }
 
-// One step of the first pass. NULL until it has ended.
+// One step of the first pass. nullptr until it has ended.
 static struct file_pass *find_notes(const struct document_sources *sources,
                                     struct document_call *call, size_t size_max, bool keeps_text)
 {
     struct file_pass *pass = write_batch(sources, call);
-    if (pass == NULL)
-        return NULL;
+    if (pass == nullptr)
+        return nullptr;
     if (pass->dropped_size + pass->kept.size > size_max)
         document_fail(call, 400, "since",
                       "the file exceeds %zu MiB: choose a shorter period, or use payments.csv",
@@ -468,7 +469,7 @@ static struct file_pass *find_notes(const struct document_sources *sources,
         buffer_clear(&pass->kept);
     }
     if (call->status != 200 || !document_stepped(call, pass->payments.paid.is_done))
-        return NULL;
+        return nullptr;
     call->has_parts = keeps_text && pass->dropped_size > 0;
     call->notes_count = pass->file.notes_count;
     return pass;
@@ -478,7 +479,7 @@ static void write_file(const struct document_sources *sources, struct document_c
                        struct buffer *out)
 {
     struct file_pass *pass = find_notes(sources, call, SIZE_MAX, true);
-    if (pass != NULL)
+    if (pass != nullptr)
         write_bytes(out, pass->kept.data, pass->kept.size);
 }
 
@@ -486,7 +487,7 @@ static void write_file(const struct document_sources *sources, struct document_c
 static void continue_json(const struct buffer *text, bool is_last, struct buffer *out)
 {
     struct json_writer writer = json_writer_init(out);
-    json_write_text_sized(&writer, NULL, text->size == 0 ? "" : (const char *)text->data,
+    json_write_text_sized(&writer, nullptr, text->size == 0 ? "" : (const char *)text->data,
                           text->size);
     buffer_consume(out, 1);
     out->size--;
@@ -500,12 +501,12 @@ static void write_part(const struct document_sources *sources, struct document_c
     struct file_pass *pass = call->progress->state;
     if (pass->payments.paid.is_done)
         clear_pass(pass);
-    if (write_batch(sources, call) == NULL)
+    if (write_batch(sources, call) == nullptr)
         return;
     call->has_parts = !pass->payments.paid.is_done;
     if (pass->file.notes_count > call->notes_count)
-        document_fail(call, 409, NULL, "the records have changed: try again");
-    else if (call->document->write_csv != NULL)
+        document_fail(call, 409, nullptr, "the records have changed: try again");
+    else if (call->document->write_csv != nullptr)
         write_bytes(out, pass->kept.data, pass->kept.size);
     else
         continue_json(&pass->kept, !call->has_parts, out);
@@ -530,7 +531,7 @@ static void put_file(const struct document_sources *sources, struct document_cal
     const bool has_text = call->document->route.schema == &file_schema;
     struct file_pass *pass =
         find_notes(sources, call, has_text ? DOCUMENT_SIZE_MAX : SIZE_MAX, has_text);
-    if (pass == NULL)
+    if (pass == nullptr)
         return;
     write_u8(&pass->kept, 0);
     pass->text = (const char *)pass->kept.data;

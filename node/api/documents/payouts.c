@@ -97,7 +97,7 @@ static void put_payees(struct sink *sink, const void *parent)
             .part = part,
             .expected_sats = (uint64_t)(part * (double)window->value_sats),
             .beside = &beside,
-            .has_aux = sources->pool->aux_chain != NULL,
+            .has_aux = sources->pool->aux_chain != nullptr,
             .is_paged = of->is_paged,
         };
         if (of->is_paged)
@@ -143,7 +143,7 @@ struct output_row {
 
 static const struct column output_columns[] = {
     INLINE(output_row, payee, document_coin_payee_schema),
-    COLUMN("amount_sats", output_row, amount_sats, SATS, NULL, .head = "COIN"),
+    COLUMN("amount_sats", output_row, amount_sats, SATS, nullptr, .head = "COIN"),
     COLUMN("part", output_row, part, ESTIMATE, "Fraction of the sum of all outputs, from 0 to 1.",
            .unit = UNIT_PART, .head = "part"),
 };
@@ -209,9 +209,9 @@ static const struct schema aux_block_schema =
            .doc = "What the next block of the auxiliary chain pays.");
 
 static const struct column aux_columns[] = {
-    GROUP("next_block", coin_payouts, aux_block_schema, NULL,
+    GROUP("next_block", coin_payouts, aux_block_schema, nullptr,
           .null = UNLESS(coin_payouts, block.has_work)),
-    NESTED("upcoming", coin_payouts, upcoming, window_schema, NULL),
+    NESTED("upcoming", coin_payouts, upcoming, window_schema, nullptr),
 };
 static const struct schema aux_schema = SCHEMA(coin_payouts, aux_columns);
 
@@ -231,7 +231,7 @@ static void put_coin(const struct document_sources *sources, const struct docume
     if (row.block.has_work)
         row.next = read_window(sources, &row, view_epoch(sources->view));
     if (row.block.has_work && !row.block.is_solo)
-        row.outputs_count = mint_outputs(row.block.mint, coin, NULL, row.outputs);
+        row.outputs_count = mint_outputs(row.block.mint, coin, nullptr, row.outputs);
     else
         row.next.value_sats = 0; // a solo block pays only its finder
     SINK_PUT(sink, &row);
@@ -242,7 +242,7 @@ static void put_coin(const struct document_sources *sources, const struct docume
 static void put_aux(struct sink *sink, const void *parent)
 {
     const struct document_sources *sources = sink->context;
-    if (sources->pool->aux_chain != NULL)
+    if (sources->pool->aux_chain != nullptr)
         put_coin(sources, ((const struct coin_payouts *)parent)->call, sink, COIN_AUX);
 }
 

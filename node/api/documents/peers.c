@@ -11,7 +11,7 @@ static const struct column peer_columns[] = {
     COLUMN("address", view_peer, address, TEXT,
            "IP address and port; null for requests without a role.", .null = IF_ZERO,
            .head = "address"),
-    COLUMN("node_id", view_peer, engine.peer.connection.id.hash, ID, NULL, .head = "node"),
+    COLUMN("node_id", view_peer, engine.peer.connection.id.hash, ID, nullptr, .head = "node"),
     COLUMN("is_open", view_peer, engine.is_open, BOOL, "True once the handshake is finished."),
     COLUMN("since", view_peer, since, TIME, "When the connection was opened.", .head = "since"),
     COLUMN("round_trip_ms", view_peer, engine.peer.round_trip_ms, COUNT,
@@ -28,9 +28,9 @@ static const struct column peer_columns[] = {
     COLUMN("work_part", view_peer, work_part, ESTIMATE,
            "The same divided by the work of the own chain; 1: as much.", .unit = UNIT_PART,
            .head = "work"),
-    COLUMN("bytes_received", view_peer, engine.transport.bytes_received, COUNT, NULL,
+    COLUMN("bytes_received", view_peer, engine.transport.bytes_received, COUNT, nullptr,
            .unit = UNIT_LARGE, .head = "bytes in"),
-    COLUMN("bytes_sent", view_peer, engine.transport.bytes_sent, COUNT, NULL, .unit = UNIT_LARGE,
+    COLUMN("bytes_sent", view_peer, engine.transport.bytes_sent, COUNT, nullptr, .unit = UNIT_LARGE,
            .head = "bytes out"),
     COLUMN("queued_bytes", view_peer, engine.transport.queued_bytes, COUNT,
            "Bytes that wait to be sent."),
@@ -78,7 +78,7 @@ static const struct column ban_columns[] = {
     COLUMN("address", banned_row, address, TEXT,
            "IP address without port; an IPv6 address stands for its /64 network.",
            .head = "banned"),
-    COLUMN("until", banned_row, until, TIME, NULL, .head = "until"),
+    COLUMN("until", banned_row, until, TIME, nullptr, .head = "until"),
 };
 static const struct schema ban_schema = SCHEMA(banned_row, ban_columns);
 
@@ -92,11 +92,11 @@ void document_put_ban(void *sink, const struct ip *address, struct wall_time unt
 static void put_bans(struct sink *sink, const void *parent)
 {
     const struct document_bans *bans = parent;
-    if (bans->put != NULL)
+    if (bans->put != nullptr)
         bans->put(sink);
 }
 
-static const struct column bans_columns[] = {LIST(NULL, put_bans, ban_schema, NULL)};
+static const struct column bans_columns[] = {LIST(nullptr, put_bans, ban_schema, nullptr)};
 const struct schema document_bans_schema =
     SCHEMA(document_bans, bans_columns, .shape = SCHEMA_VALUE, .name = "Bans",
            .doc = "IP addresses that are banned now.");
@@ -113,7 +113,7 @@ static const struct column peers_columns[] = {
            .metric = METRIC_SERIES("shoal_peers", "direction", "inbound", "Connected peers.")),
     COLUMN("outbound", peers_page, network.stats.outbound, COUNT,
            "Connections that this node opened.",
-           .metric = METRIC_SERIES("shoal_peers", "direction", "outbound", NULL)),
+           .metric = METRIC_SERIES("shoal_peers", "direction", "outbound", nullptr)),
     COLUMN("half_open", peers_page, network.stats.half_open, COUNT,
            "Connections whose handshake is not finished.",
            .metric = METRIC("shoal_peers_half_open", "Connections in the handshake.")),
@@ -127,12 +127,13 @@ static const struct column peers_columns[] = {
                              "Peer connections: accepted, refused, dialled, and failed dials.")),
     COLUMN("refused", peers_page, network.stats.refused, COUNT,
            "Inbound connections refused since the start.",
-           .metric = METRIC_SERIES("shoal_peer_connections_total", "result", "refused", NULL)),
+           .metric = METRIC_SERIES("shoal_peer_connections_total", "result", "refused", nullptr)),
     COLUMN("dialled", peers_page, network.stats.dialled, COUNT,
            "Outbound connections tried since the start.",
-           .metric = METRIC_SERIES("shoal_peer_connections_total", "result", "dialled", NULL)),
+           .metric = METRIC_SERIES("shoal_peer_connections_total", "result", "dialled", nullptr)),
     COLUMN("dial_failures", peers_page, network.stats.dial_failures, COUNT, "Of these, failed.",
-           .metric = METRIC_SERIES("shoal_peer_connections_total", "result", "dial_failed", NULL)),
+           .metric =
+               METRIC_SERIES("shoal_peer_connections_total", "result", "dial_failed", nullptr)),
     COLUMN("bytes_received", peers_page, network.stats.bytes_received, COUNT,
            "Bytes received from all peers since the start.",
            .metric =
@@ -140,7 +141,7 @@ static const struct column peers_columns[] = {
                              "Bytes exchanged with peers, including handshakes and framing.")),
     COLUMN("bytes_sent", peers_page, network.stats.bytes_sent, COUNT,
            "Bytes sent to all peers since the start.",
-           .metric = METRIC_SERIES("shoal_peer_bytes_total", "direction", "sent", NULL)),
+           .metric = METRIC_SERIES("shoal_peer_bytes_total", "direction", "sent", nullptr)),
     COLUMN("memory", peers_page, network.stats.memory, COUNT,
            "Memory of connections and their queues, in bytes.",
            .metric = METRIC("shoal_network_memory_bytes",
@@ -155,7 +156,7 @@ static void put_peers(const struct document_sources *sources, struct document_ca
                       struct sink *sink)
 {
     struct peers_page page = {.is_private = document_is_private(call)};
-    page.bans.put = page.is_private ? put_peer_bans : NULL;
+    page.bans.put = page.is_private ? put_peer_bans : nullptr;
     page.network = view_network(sources->view);
     SINK_PUT(sink, &page);
 }

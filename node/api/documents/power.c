@@ -50,7 +50,7 @@ static const struct schema power_schema = SCHEMA(view_power, power_columns, .nam
 // A node without an admin account shows power to all visitors, because its operator cannot sign in.
 bool document_shows_power(const struct document_sources *sources, const struct document_call *call)
 {
-    return document_is_private(call) || sources->access == NULL ||
+    return document_is_private(call) || sources->access == nullptr ||
            !access_has_admin(sources->access);
 }
 

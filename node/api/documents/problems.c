@@ -41,7 +41,7 @@ static void visit_receivers(const struct document_sources *sources, enum api_rol
                                    .text = "A receiver of notifications fails.",
                                    .advice = "Mining is not affected. Operators see the receiver "
                                              "and the reason in Settings (\"shoal status\")."};
-    if (sources->notify == NULL || !notify_find_failure(sources->notify, 0, &failure))
+    if (sources->notify == nullptr || !notify_find_failure(sources->notify, 0, &failure))
         return;
     if (role >= API_OPERATOR) {
         problem.text = failure.text;
@@ -107,7 +107,7 @@ static const struct schema action_schema = SCHEMA(problem_action, action_columns
 static void put_action(struct sink *sink, const void *parent)
 {
     const struct view_alert *alert = parent;
-    if (alert->action != NULL)
+    if (alert->action != nullptr)
         SINK_PUT(sink, alert->action);
 }
 

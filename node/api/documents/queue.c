@@ -27,11 +27,11 @@ static void look_in(struct document_queue *queue, int64_t ms)
         net_timer_start(queue->timer, mono_after(net_loop_now(queue->loop).mono, ms));
 }
 
-// Appends the request if `next` is NULL.
+// Appends the request if `next` is nullptr.
 static void insert_before(struct document_queue *queue, struct document_wait *next,
                           struct document_wait *wait)
 {
-    if (next == NULL)
+    if (next == nullptr)
         TAILQ_INSERT_TAIL(&queue->waits, wait, link);
     else
         TAILQ_INSERT_BEFORE(next, wait, link);
@@ -41,8 +41,8 @@ static void insert_before(struct document_queue *queue, struct document_wait *ne
 
 static void insert_last_of_its_rank(struct document_queue *queue, struct document_wait *wait)
 {
-    struct document_wait *next = wait->role == API_PUBLIC ? NULL : TAILQ_FIRST(&queue->waits);
-    while (next != NULL && next->role != API_PUBLIC)
+    struct document_wait *next = wait->role == API_PUBLIC ? nullptr : TAILQ_FIRST(&queue->waits);
+    while (next != nullptr && next->role != API_PUBLIC)
         next = TAILQ_NEXT(next, link);
     insert_before(queue, next, wait);
 }
@@ -63,22 +63,22 @@ static void take(struct document_queue *queue, struct document_wait *wait)
 static struct document_wait *find_due(const struct document_queue *queue, struct now now)
 {
     struct document_wait *wait = TAILQ_FIRST(&queue->waits);
-    while (wait != NULL && !mono_is_due(wait->until, now))
+    while (wait != nullptr && !mono_is_due(wait->until, now))
         wait = TAILQ_NEXT(wait, link);
-    return wait != NULL ? wait : TAILQ_FIRST(&queue->waits);
+    return wait != nullptr ? wait : TAILQ_FIRST(&queue->waits);
 }
 
 static bool may_wait(const struct document_queue *queue, const struct document_wait *wait,
                      struct now now, struct api_problem *problem)
 {
     if (store_is_silent(queue->store) && !wait->progress.has_steps_left)
-        return api_problem_set(problem, 503, NULL,
+        return api_problem_set(problem, 503, nullptr,
                                "the disk of the node has not answered a read for several seconds: "
                                "check the disk or network mount of the data directory");
     if (queue->is_stopping)
-        return api_problem_set(problem, 503, NULL, "the node is stopping: try again later");
+        return api_problem_set(problem, 503, nullptr, "the node is stopping: try again later");
     if (mono_is_due(wait->until, now))
-        return api_problem_set(problem, 500, NULL,
+        return api_problem_set(problem, 500, nullptr,
                                "the node could not read the data within %d seconds: it is "
                                "overloaded, or repairs its store; try again",
                                DOCUMENT_WAIT_MS / 1000);
@@ -103,7 +103,7 @@ static void on_timer(void *context, struct now now)
     struct document_queue *queue = context;
     struct document_wait *wait = find_due(queue, now);
     struct api_problem problem = {.status = 0};
-    if (wait == NULL)
+    if (wait == nullptr)
         return;
     take(queue, wait);
     if (!wait->repeat(wait->context)) {
@@ -129,7 +129,7 @@ struct document_queue *document_queue_new(struct net_loop *loop, const struct st
 
 void document_queue_free(struct document_queue *queue)
 {
-    if (queue == NULL)
+    if (queue == nullptr)
         return;
     assert(TAILQ_EMPTY(&queue->waits));
     net_timer_free(queue->timer);
@@ -141,7 +141,7 @@ bool document_queue_add(struct document_queue *queue, struct document_wait *wait
 {
     assert(!wait->is_queued);
     if (wait->role == API_PUBLIC && queue->public_count == DOCUMENT_QUEUE_PUBLIC_MAX) {
-        api_problem_set(problem, 429, NULL,
+        api_problem_set(problem, 429, nullptr,
                         "too many requests of visitors wait for data: sign in, or try again");
         problem->retry_after_s = 1;
         return false;

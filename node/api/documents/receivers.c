@@ -47,7 +47,7 @@ void document_put_delivery(struct sink *sink, enum api_role role)
 {
     const struct document_sources *sources = sink->context;
     struct delivery_row row = {.role = role};
-    if (sources->notify != NULL)
+    if (sources->notify != nullptr)
         row.totals = notify_totals(sources->notify);
     SINK_PUT(sink, &row);
 }
@@ -55,12 +55,12 @@ void document_put_delivery(struct sink *sink, enum api_role role)
 static void put_receivers(struct sink *sink, const void *)
 {
     const struct document_sources *sources = sink->context;
-    if (sources->notify != NULL)
+    if (sources->notify != nullptr)
         notify_put_receivers(sources->notify, sink);
 }
 
 static const struct column notifications_columns[] = {
-    LIST("receivers", put_receivers, notify_receiver_schema, NULL),
+    LIST("receivers", put_receivers, notify_receiver_schema, nullptr),
 };
 static const struct schema notifications_schema =
     SCHEMA(document_call, notifications_columns, .name = "Notifications");
@@ -88,7 +88,7 @@ static void put_secret(const struct document_sources *sources, struct document_c
                        struct sink *sink)
 {
     struct secret_page page = {};
-    if (sources->notify != NULL)
+    if (sources->notify != nullptr)
         notify_copy_secret(sources->notify, page.secret);
     SINK_PUT(sink, &page);
     explicit_bzero(&page, sizeof(page));

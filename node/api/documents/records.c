@@ -22,8 +22,8 @@ bool document_days(struct document_call *call, int64_t *first, int64_t *end)
     const char *wrong =
         since->is_given && !calendar_read_days(since->text, first, &ignored) ? "since"
         : until->is_given && !calendar_read_days(until->text, &ignored, end) ? "until"
-                                                                             : NULL;
-    if (wrong != NULL)
+                                                                             : nullptr;
+    if (wrong != nullptr)
         document_fail(call, 400, wrong,
                       "\"%s\" is \"%.40s\", but must be a date such as 2026-12-31, 2026-12 or 2026",
                       wrong, document_value(call, wrong)->text);
@@ -75,9 +75,9 @@ const char *document_coin_label(const struct document_sources *sources, enum coi
 static const struct column gap_columns[] = {
     COLUMN("chain", document_gap, chain, TEXT, "Chain whose payments may be missing."),
     COLUMN("is_aux", document_gap, is_aux, BOOL, "Whether that is the auxiliary chain."),
-    COLUMN("since", document_gap, since_s, TIME, NULL),
-    COLUMN("until", document_gap, until_s, TIME, NULL),
-    COLUMN("cause", document_gap, cause, TEXT, NULL, .words = GAP_CAUSE_WORDS),
+    COLUMN("since", document_gap, since_s, TIME, nullptr),
+    COLUMN("until", document_gap, until_s, TIME, nullptr),
+    COLUMN("cause", document_gap, cause, TEXT, nullptr, .words = GAP_CAUSE_WORDS),
     COLUMN("text", document_gap, text, TEXT, "The same for people, in the requested time zone."),
 };
 const struct schema document_gap_schema =
@@ -101,7 +101,7 @@ void document_each_gap(const struct document_sources *sources, enum coin coin,
                        const struct document_period *period, document_gap_seen *seen, void *context)
 {
     struct gaps gaps;
-    if (coin == COIN_AUX && sources->pool->aux_chain == NULL)
+    if (coin == COIN_AUX && sources->pool->aux_chain == nullptr)
         return;
     int64_t now_s = wall_seconds(view_now(sources->view).wall);
     ledger_gaps(sources->books->ledger, coin, now_s, &gaps);

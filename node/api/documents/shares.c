@@ -9,11 +9,11 @@
 
 #define LINK_HEIGHT_DOC "Height that the share has, or would have, as a link."
 
-// tag may be NULL.
+// tag may be nullptr.
 static struct team team_of(const uint8_t tag[SHARE_NODE_TAG_SIZE])
 {
     struct team team;
-    return tag != NULL && team_from_tag(tag, &team) ? team : (struct team){.name = ""};
+    return tag != nullptr && team_from_tag(tag, &team) ? team : (struct team){.name = ""};
 }
 
 struct team document_share_team(struct sink *sink, const struct hash256 *id)
@@ -21,7 +21,7 @@ struct team document_share_team(struct sink *sink, const struct hash256 *id)
     const struct document_sources *sources = sink->context;
     uint8_t tag[SHARE_NODE_TAG_SIZE];
     return team_of(sink_found(sink, sharechain_share_tag(sources->sharechain, id, tag)) ? tag
-                                                                                        : NULL);
+                                                                                        : nullptr);
 }
 
 static const struct column work_columns[] = {
@@ -47,7 +47,7 @@ struct share_row {
 };
 
 static const struct column row_columns[] = {
-    COLUMN("id", share_row, view.id, ID, NULL),
+    COLUMN("id", share_row, view.id, ID, nullptr),
     INLINE(share_row, view, work_schema),
     COLUMN("link_height", share_row, view.link_height, COUNT, LINK_HEIGHT_DOC),
     COLUMN("credited_height", share_row, view.credited_height, COUNT,
@@ -69,7 +69,7 @@ static void put_row(void *context, const struct share_view *view)
     bool is_stored =
         sink_found(sink, sharechain_share_stored(sources->sharechain, &view->id, &share, &pow));
     struct share_row row = {*view, is_stored ? share.info.time : 0,
-                            team_of(is_stored ? share.info.node_tag : NULL)};
+                            team_of(is_stored ? share.info.node_tag : nullptr)};
     SINK_PUT(sink, &row);
 }
 
@@ -134,12 +134,12 @@ const struct document shares_document = {
 };
 
 static const struct column header_columns[] = {
-    COLUMN("version", header, version, INTEGER, NULL),
+    COLUMN("version", header, version, INTEGER, nullptr),
     COLUMN("prev", header, prev, BLOCK_ID, "Hash of the coin block before it."),
-    COLUMN("merkle_root", header, merkle_root, BLOCK_ID, NULL),
+    COLUMN("merkle_root", header, merkle_root, BLOCK_ID, nullptr),
     COLUMN("time", header, time, TIME, "Time that the miner put into the header."),
     COLUMN("bits", header, bits, BITS, "Target of the coin."),
-    COLUMN("nonce", header, nonce, COUNT, NULL),
+    COLUMN("nonce", header, nonce, COUNT, nullptr),
 };
 static const struct schema header_schema = SCHEMA(header, header_columns);
 
@@ -260,7 +260,7 @@ static void put_outputs(struct sink *sink, const void *parent)
 }
 
 static const struct column share_columns[] = {
-    COLUMN("id", share_page, view.id, ID, NULL),
+    COLUMN("id", share_page, view.id, ID, nullptr),
     COLUMN("block_id", share_page, view.id, BLOCK_ID,
            "The same id as explorers of the coin show it."),
     INLINE(share_page, view, work_schema),

@@ -73,7 +73,7 @@ struct period_row {
 };
 
 static const struct column period_columns[] = {
-    COLUMN("period", period_row, name, TEXT, NULL, .words = PERIOD_WORDS),
+    COLUMN("period", period_row, name, TEXT, nullptr, .words = PERIOD_WORDS),
     INLINE(period_row, counted, counted_schema),
     COLUMN("begins_at", period_row, begins_at, TIME,
            "When the period begins; null: nothing is counted yet.",
@@ -191,7 +191,7 @@ struct ranking {
     double all_work;
     struct standings_entry *entries;
     size_t count;
-    const struct script *own; // address whose rank is also reported separately; NULL: none
+    const struct script *own; // address whose rank is also reported separately; nullptr: none
     struct document_page page;
 };
 
@@ -208,7 +208,7 @@ static void put_ranks(struct sink *sink, const void *parent)
 static void put_own_rank(struct sink *sink, const void *parent)
 {
     const struct ranking *ranking = parent;
-    for (size_t i = 0; ranking->own != NULL && i < ranking->count; i++) {
+    for (size_t i = 0; ranking->own != nullptr && i < ranking->count; i++) {
         if (!script_equal(&ranking->entries[i].script, ranking->own))
             continue;
         struct rank_row row = make_rank(sink->context, &ranking->entries[i], ranking->all_work);
@@ -264,8 +264,8 @@ static void put_standings(const struct document_sources *sources, struct documen
     ranking.kind = document_value(call, "kind")->text;
     ranking.query.kind = requested_kind(call);
     struct script own;
-    ranking.own = document_value(call, "address")->is_given ? &own : NULL;
-    if (ranking.own != NULL && !document_script(sources, call, "address", &own))
+    ranking.own = document_value(call, "address")->is_given ? &own : nullptr;
+    if (ranking.own != nullptr && !document_script(sources, call, "address", &own))
         return;
     if (!has_team || requested_team(call, "team", &ranking.query.team))
         put_ranking(sink, call, &ranking);
@@ -403,7 +403,7 @@ struct milestone_row {
 static const struct column milestone_columns[] = {
     COLUMN("number", milestone_row, milestone.number, COUNT,
            "Number in the order in which milestones happened, from 1."),
-    COLUMN("kind", milestone_row, kind, TEXT, NULL,
+    COLUMN("kind", milestone_row, kind, TEXT, nullptr,
            .words = "first_grain grains block best_share streak"),
     COLUMN("text", milestone_row, text, TEXT,
            "The milestone for people, such as \"100 recorded shares\"."),
@@ -421,7 +421,7 @@ static const struct schema milestone_schema = SCHEMA(milestone_row, milestone_co
 
 struct milestones_page {
     struct counted_links counted;
-    const struct script *script; // NULL: of all addresses
+    const struct script *script; // nullptr: of all addresses
     uint64_t from, limit;
     struct document_next *next; // set by put_milestone_rows
 };
@@ -430,11 +430,11 @@ static void put_milestone_rows(struct sink *sink, const void *parent)
 {
     const struct document_sources *sources = sink->context;
     const struct milestones_page *page = parent;
-    struct milestone_row row = {.kind = NULL};
+    struct milestone_row row = {.kind = nullptr};
     uint64_t count = 0;
     for (size_t i = 0; standings_milestone(sources->books->standings, i, &row.milestone); i++) {
         if ((page->from != 0 && row.milestone.number > page->from) ||
-            (page->script != NULL && !script_equal(&row.milestone.script, page->script)))
+            (page->script != nullptr && !script_equal(&row.milestone.script, page->script)))
             continue;
         if (count++ == page->limit) {
             page->next->from = row.milestone.number;
@@ -464,7 +464,7 @@ static void put_milestones(const struct document_sources *sources, struct docume
     if (has_address && !document_script(sources, call, "address", &script))
         return;
     struct milestones_page page = {
-        .script = has_address ? &script : NULL,
+        .script = has_address ? &script : nullptr,
         .from = document_number(call, "from"),
         .limit = document_number(call, "limit"),
         .next = &(struct document_next){},

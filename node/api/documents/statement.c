@@ -149,7 +149,7 @@ static bool read_workers(const struct books *books, struct document_call *call,
     struct work_list *list = &statement->list, more = {};
     if (!statement->is_within_day)
         list->count = 0;
-    const struct work_part part = {list->count == 0 ? NULL : list->items[list->count - 1].name,
+    const struct work_part part = {list->count == 0 ? nullptr : list->items[list->count - 1].name,
                                    READ_AT_ONCE};
     document_found(call,
                    work_days_read_part(books->work_days, &statement->script, day, part, &more));
@@ -244,7 +244,7 @@ static bool may_read(const struct document_sources *sources, struct document_cal
     if (call->role != API_PUBLIC || statement->count > 0 || statement->is_within_day ||
         work_days_may_read(sources->books->work_days, view_now(sources->view)))
         return true;
-    document_fail(call, 429, NULL,
+    document_fail(call, 429, nullptr,
                   "the node is busy with other statements: try again in a few seconds");
     return false;
 }
@@ -287,7 +287,7 @@ static void clear_statement(void *state)
     free(statement->rows);
 }
 
-// NULL if the call has failed, or needs another attempt before the rows can be written.
+// nullptr if the call has failed, or needs another attempt before the rows can be written.
 static struct statement *make_statement(const struct document_sources *sources,
                                         struct document_call *call)
 {
@@ -297,7 +297,7 @@ static struct statement *make_statement(const struct document_sources *sources,
         statement->stage++;
     return call->status == 200 && document_stepped(call, statement->effort < ROWS_AT_ONCE)
                ? statement
-               : NULL;
+               : nullptr;
 }
 
 #define AMOUNT_SIZE 32
@@ -318,7 +318,7 @@ struct portion_row {
 };
 
 static const struct column portion_columns[] = {
-    COLUMN("name", portion_row, name, TEXT, NULL, .head = "worker", .csv_head = "worker"),
+    COLUMN("name", portion_row, name, TEXT, nullptr, .head = "worker", .csv_head = "worker"),
     COLUMN("shares", portion_row, shares, ESTIMATE,
            "Accepted work in the period, in shares of difficulty 1.", .has_min = true,
            .unit = UNIT_LARGE, .head = "shares", .csv_head = "shares"),
@@ -370,8 +370,8 @@ static bool write_portions(struct statement *statement)
 {
     struct json_writer writer = {&statement->text, .needs_comma = statement->written > 0};
     for (struct portion_row row; next_portion(statement, &row);) {
-        struct sink sink = sink_make(&sink_json, &writer, &portion_schema, NULL);
-        json_begin_object(&writer, NULL);
+        struct sink sink = sink_make(&sink_json, &writer, &portion_schema, nullptr);
+        json_begin_object(&writer, nullptr);
         SINK_PUT(&sink, &row);
         json_end_object(&writer);
     }
@@ -388,7 +388,7 @@ static const struct column statement_columns[] = {
     INLINE(statement_page, statement.script, document_payee_schema),
     COLUMN("since", statement_page, since, TEXT, "First day, such as 2026-12-01."),
     COLUMN("until", statement_page, until, TEXT, "Last day."),
-    COLUMN("method", statement_page, method, TEXT, NULL, .words = "proportional pplns fixed"),
+    COLUMN("method", statement_page, method, TEXT, nullptr, .words = "proportional pplns fixed"),
     COLUMN("explanation", statement_page, explanation, TEXT,
            "What the method means, in one sentence."),
     COLUMN("sum", statement_page, sum, TEXT, "Sum to divide, with the requested decimals."),
@@ -409,7 +409,7 @@ static void put_statement(const struct document_sources *sources, struct documen
                           struct sink *sink)
 {
     struct statement *statement = make_statement(sources, call);
-    if (statement == NULL || !document_stepped(call, write_portions(statement)))
+    if (statement == nullptr || !document_stepped(call, write_portions(statement)))
         return;
     struct statement_page page = {.statement = *statement,
                                   .method = document_value(call, "method")->text};
@@ -461,7 +461,7 @@ static void document_statement_csv(const struct document_sources *sources,
                                    struct document_call *call, struct buffer *out)
 {
     struct statement *statement = make_statement(sources, call);
-    if (statement == NULL)
+    if (statement == nullptr)
         return;
     struct csv csv = {&statement->text, &portion_schema,
                       .form = csv_form(document_value(call, "format")->text)};

@@ -92,11 +92,11 @@ static struct pool_row make_pool(const struct document_sources *sources)
         .coin_name = chain_title(pool->chain),
         .explorer = pool->chain->explorer,
         .blocks_per_level = view_blocks_per_level(sources->view),
-        .has_aux = aux != NULL,
-        .aux_chain = aux == NULL ? NULL : aux->params.name,
-        .aux_coin = aux == NULL ? NULL : aux->params.coin,
-        .aux_name = aux == NULL ? NULL : chain_title(&aux->params),
-        .aux_explorer = aux == NULL ? NULL : aux->params.explorer,
+        .has_aux = aux != nullptr,
+        .aux_chain = aux == nullptr ? nullptr : aux->params.name,
+        .aux_coin = aux == nullptr ? nullptr : aux->params.coin,
+        .aux_name = aux == nullptr ? nullptr : chain_title(&aux->params),
+        .aux_explorer = aux == nullptr ? nullptr : aux->params.explorer,
     };
 }
 
@@ -180,10 +180,11 @@ static const struct column aux_tips_columns[] = {
                "Part of the pool's work by auxiliary tip: known to our daemon, unknown, none.")),
     COLUMN("unknown", aux_tips, unknown, ESTIMATE,
            "It does not: blocks found with this work may be worthless.", .unit = UNIT_PART,
-           .metric = METRIC_SERIES("shoal_aux_work_ratio", "tip", "unknown", NULL)),
+           .metric = METRIC_SERIES("shoal_aux_work_ratio", "tip", "unknown", nullptr)),
     COLUMN("none", aux_tips, none, ESTIMATE,
            "Work of nodes without an auxiliary daemon, which finds no such blocks.",
-           .unit = UNIT_PART, .metric = METRIC_SERIES("shoal_aux_work_ratio", "tip", "none", NULL)),
+           .unit = UNIT_PART,
+           .metric = METRIC_SERIES("shoal_aux_work_ratio", "tip", "none", nullptr)),
 };
 static const struct schema aux_tips_schema = SCHEMA(aux_tips, aux_tips_columns);
 
@@ -220,8 +221,8 @@ struct store_row {
 };
 
 static const struct column store_columns[] = {
-    COLUMN("health", store_row, health, TEXT, NULL, .words = "healthy disk_full disk_error",
-           .metric = METRIC_SERIES("shoal_store_health", "state", NULL,
+    COLUMN("health", store_row, health, TEXT, nullptr, .words = "healthy disk_full disk_error",
+           .metric = METRIC_SERIES("shoal_store_health", "state", nullptr,
                                    "1 for the current state of the store, 0 for the others.")),
     COLUMN("problem", store_row, problem.text, TEXT, "Problem of the disk; null: none.",
            .null = IF_ZERO),
@@ -323,8 +324,8 @@ static const struct column status_columns[] = {
     COLUMN_NODE(status_page, name),
     COLUMN("started_at", status_page, node.started_at, TIME,
            "When the node was started. A live upgrade does not change it."),
-    COLUMN("uptime_s", status_page, node.uptime_s, COUNT, NULL),
-    NESTED_BY("verdict", put_verdict, document_verdict_schema, NULL),
+    COLUMN("uptime_s", status_page, node.uptime_s, COUNT, nullptr),
+    NESTED_BY("verdict", put_verdict, document_verdict_schema, nullptr),
     NESTED_BY("banner", put_banner, document_banner_schema,
               "The worst loss or warning of `alerts`. Without one, a lesser problem, such as a "
               "step of a new node; null: none.",
@@ -339,7 +340,7 @@ static const struct column status_columns[] = {
          "of them."),
     LIST("device_problems", document_put_device_problems, document_banner_schema,
          "Own miners for which the coinbase is too long. The banner may be one of these problems."),
-    NESTED("pool", status_page, pool, pool_schema, NULL),
+    NESTED("pool", status_page, pool, pool_schema, nullptr),
     NESTED("tip", status_page, tip, tip_schema, "Newest link of the share-chain."),
     COLUMN("pool_hashrate", status_page, pool_hashrate, ESTIMATE,
            "Hashes per second of the pool, from its last 60 links; 0: too few links.",
@@ -412,7 +413,7 @@ static const struct column status_columns[] = {
            .null = IF_ZERO),
     NESTED_BY("notifications", put_delivery, document_delivery_schema,
               "Delivery of notifications."),
-    NESTED("upgrade", status_page, upgrade, document_upgrade_schema, NULL),
+    NESTED("upgrade", status_page, upgrade, document_upgrade_schema, nullptr),
     NESTED("upstream", status_page, upstream, document_upstream_schema,
            "Fall-back pools for times without own work; null: none is configured.",
            .null = UNLESS(status_page, has_upstream)),

@@ -8,7 +8,7 @@ struct port_row {
 };
 
 static const struct column port_columns[] = {
-    COLUMN("port", port_row, port, COUNT, NULL, .min = 1, .max = UINT16_MAX),
+    COLUMN("port", port_row, port, COUNT, nullptr, .min = 1, .max = UINT16_MAX),
 };
 static const struct schema port_schema = SCHEMA(port_row, port_columns, .shape = SCHEMA_VALUE);
 
@@ -25,8 +25,8 @@ struct close_row {
 };
 
 static const struct column close_columns[] = {
-    COLUMN("reason", close_row, reason, TEXT, NULL),
-    COLUMN("count", close_row, count, COUNT, NULL),
+    COLUMN("reason", close_row, reason, TEXT, nullptr),
+    COLUMN("count", close_row, count, COUNT, nullptr),
 };
 static const struct schema close_schema = SCHEMA(close_row, close_columns, .shape = SCHEMA_PAIR);
 
@@ -43,8 +43,8 @@ static void put_closes(struct sink *sink, const void *parent)
 static const struct column certificate_columns[] = {
     COLUMN("server_key", view_certificate, server_key, TEXT,
            "Public key of this node that the authority has signed."),
-    COLUMN("valid_from", view_certificate, valid_from, TIME, NULL),
-    COLUMN("valid_until", view_certificate, valid_until, TIME, NULL,
+    COLUMN("valid_from", view_certificate, valid_from, TIME, nullptr),
+    COLUMN("valid_until", view_certificate, valid_until, TIME, nullptr,
            .metric = METRIC("shoal_certificate_expiry_timestamp_seconds",
                             "Expiry of the offline certificate for Stratum V2, or NaN.")),
 };
@@ -90,22 +90,22 @@ static const struct column stratum_columns[] = {
                "Stratum sessions: connected, authorized, and parked (lost, but can be resumed).")),
     COLUMN("sessions_authorized", view_stratum, totals.sessions_authorized, COUNT,
            "Of these, with an accepted user name.",
-           .metric = METRIC_SERIES("shoal_sessions", "state", "authorized", NULL)),
+           .metric = METRIC_SERIES("shoal_sessions", "state", "authorized", nullptr)),
     COLUMN("sessions_of_guests", view_stratum, totals.sessions_of_guests, COUNT,
            "Connected miners that are guests of a public node."),
     COLUMN("sessions_parked", view_stratum, totals.sessions_parked, COUNT,
            "Ended sessions that a miner can still resume.",
-           .metric = METRIC_SERIES("shoal_sessions", "state", "parked", NULL)),
+           .metric = METRIC_SERIES("shoal_sessions", "state", "parked", nullptr)),
     COLUMN("hashrate_1m", view_stratum, totals.hashrate_1m, ESTIMATE,
            "Hashes per second, averaged over a minute.", .unit = UNIT_HASHRATE,
            .metric = METRIC_SERIES("shoal_hashrate_hashes_per_second", "window", "1m",
                                    "Hashrate of this node's miners, by accepted shares.")),
     COLUMN("hashrate_10m", view_stratum, totals.hashrate_10m, ESTIMATE,
            "Hashes per second, averaged over ten minutes.", .unit = UNIT_HASHRATE,
-           .metric = METRIC_SERIES("shoal_hashrate_hashes_per_second", "window", "10m", NULL)),
+           .metric = METRIC_SERIES("shoal_hashrate_hashes_per_second", "window", "10m", nullptr)),
     COLUMN("hashrate_1h", view_stratum, totals.hashrate_1h, ESTIMATE,
            "Hashes per second, averaged over an hour.", .unit = UNIT_HASHRATE,
-           .metric = METRIC_SERIES("shoal_hashrate_hashes_per_second", "window", "1h", NULL)),
+           .metric = METRIC_SERIES("shoal_hashrate_hashes_per_second", "window", "1h", nullptr)),
     COLUMN("hashrate_here", view_stratum, hashrate.here, ESTIMATE,
            "The part of `hashrate_10m` that works for this pool or solo, and not for another pool.",
            .unit = UNIT_HASHRATE,
@@ -139,7 +139,7 @@ static const struct column stratum_columns[] = {
     COLUMN("bans", view_stratum, totals.bans, COUNT, "IP addresses that are banned now.",
            .metric = METRIC("shoal_banned_miners", "Banned addresses of miners.")),
     COLUMNS_IDLE(view_stratum, workers, ""),
-    COLUMN("jobs_sent", view_stratum, totals.jobs_sent, COUNT, NULL,
+    COLUMN("jobs_sent", view_stratum, totals.jobs_sent, COUNT, nullptr,
            .metric = METRIC("shoal_jobs_sent_total", "Jobs sent to miners.")),
     COLUMN("jobs_replaced", view_stratum, totals.jobs_replaced, COUNT,
            "Jobs replaced by newer ones before a slow miner took them.",

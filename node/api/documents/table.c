@@ -29,22 +29,22 @@ static const struct document *const documents[] = {
 
 const struct document *document_get(size_t i)
 {
-    return i < sizeof(documents) / sizeof(documents[0]) ? documents[i] : NULL;
+    return i < sizeof(documents) / sizeof(documents[0]) ? documents[i] : nullptr;
 }
 
 const struct api_route *document_route(size_t i)
 {
-    return document_get(i) != NULL ? &document_get(i)->route : NULL;
+    return document_get(i) != nullptr ? &document_get(i)->route : nullptr;
 }
 
 const struct document *document_find(const char *name)
 {
     const struct document *document;
-    for (size_t i = 0; (document = document_get(i)) != NULL; i++) {
+    for (size_t i = 0; (document = document_get(i)) != nullptr; i++) {
         if (strcmp(document->route.name, name) == 0)
             return document;
     }
-    return NULL;
+    return nullptr;
 }
 
 int64_t document_life_ms(const struct document_sources *sources, const struct document *document)

@@ -4,9 +4,9 @@
 
 #include "node/api/documents/document.h"
 
-// The i-th document; NULL past the end.
+// The i-th document; nullptr past the end.
 const struct document *document_get(size_t i);
-// The document of this name; NULL if there is none.
+// The document of this name; nullptr if there is none.
 const struct document *document_find(const char *name);
 api_route_list document_route;
 

@@ -4,7 +4,7 @@
 
 static const struct column device_columns[] = {
     COLUMN("device", view_device_limit, kind, TEXT, "Kind of device.", .head = "device"),
-    COLUMN("connections", view_device_limit, connections, COUNT, NULL, .head = "connections"),
+    COLUMN("connections", view_device_limit, connections, COUNT, nullptr, .head = "connections"),
     COLUMN("coinbase_max", view_device_limit, coinbase_max, COUNT,
            "Largest coinbase for them, in bytes; null: unknown or unlimited.", .null = IF_ZERO,
            .head = "largest coinbase"),
@@ -55,7 +55,7 @@ static const struct column block_columns[] = {
            "True if the block has a witness commitment."),
     COLUMN("age_ms", view_template, age_ms, INTEGER, "Time since the template was requested."),
     INLINE_AT(view_template, mint, job_schema),
-    NESTED("coinbase", view_template, coinbase, coinbase_schema, NULL),
+    NESTED("coinbase", view_template, coinbase, coinbase_schema, nullptr),
 };
 static const struct schema block_schema = SCHEMA(view_template, block_columns);
 
@@ -77,7 +77,7 @@ static const struct schema template_schema =
 static void put_template(const struct document_sources *sources, struct document_call *call,
                          struct sink *sink)
 {
-    struct view_coinbase *counted = document_state(call, sizeof(*counted), NULL);
+    struct view_coinbase *counted = document_state(call, sizeof(*counted), nullptr);
     if (document_stepped(call, view_coinbase_step(counted, sources->view)))
         SINK_PUT(sink, counted);
 }

@@ -15,11 +15,11 @@ static const struct column pool_columns[] = {
     COLUMN(
         "shares_accepted", view_upstream_pool, accepted, COUNT,
         "Shares that it accepted since the start, an upgrade or a change of the fall-back pools.",
-        .metric = METRIC_SERIES("shoal_upstream_shares_accepted_total", "pool", NULL,
+        .metric = METRIC_SERIES("shoal_upstream_shares_accepted_total", "pool", nullptr,
                                 "Shares accepted by each fall-back pool, numbered from 1.")),
     COLUMN("shares_rejected", view_upstream_pool, rejected, COUNT,
            "Shares that it rejected in that time, including stale ones.",
-           .metric = METRIC_SERIES("shoal_upstream_shares_rejected_total", "pool", NULL,
+           .metric = METRIC_SERIES("shoal_upstream_shares_rejected_total", "pool", nullptr,
                                    "Shares rejected by each fall-back pool, numbered from 1.")),
     COLUMN("difficulty", view_upstream_pool, difficulty, NUMBER,
            "Difficulty of its latest job; null before the first one.", .null = IF_ZERO),

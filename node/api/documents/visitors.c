@@ -10,15 +10,15 @@ static const struct {
     size_t kept;
 } marks[] = {{"http://", 0}, {"https://", 0}, {" /", 1}, {" device \"", 8}, {" file \"", 6}};
 
-// The start of the first private word; NULL if there is none.
+// The start of the first private word; nullptr if there is none.
 static const char *find_private(const char *text)
 {
-    const char *first = NULL;
+    const char *first = nullptr;
     for (size_t i = 0; i < sizeof(marks) / sizeof(marks[0]); i++) {
         const char *mark = strstr(text, marks[i].mark);
-        while (mark != NULL && marks[i].kept == 0 && mark[strlen(marks[i].mark)] == ' ')
+        while (mark != nullptr && marks[i].kept == 0 && mark[strlen(marks[i].mark)] == ' ')
             mark = strstr(mark + 1, marks[i].mark); // only a scheme, as in "use an https:// URL"
-        if (mark != NULL && (first == NULL || mark + marks[i].kept < first))
+        if (mark != nullptr && (first == nullptr || mark + marks[i].kept < first))
             first = mark + marks[i].kept;
     }
     return first;
@@ -31,7 +31,7 @@ static const char *skip_private(const char *word)
     const char *end = word[0] == '"' ? strrchr(word, '"') + 1 : word + strcspn(word, " ");
     if (strncmp(end, " failed", strlen(" failed")) == 0)
         return " failed";
-    while (end > word + 1 && strchr(".,:;)", end[-1]) != NULL)
+    while (end > word + 1 && strchr(".,:;)", end[-1]) != nullptr)
         end--;
     return end;
 }
@@ -39,18 +39,18 @@ static const char *skip_private(const char *word)
 static void write_cell(void *writer, const char *name, const struct column *column,
                        const struct cell *cell)
 {
-    if (cell->is != CELL_TEXT || find_private(cell->text) == NULL ||
-        strstr(column->name, "explorer") != NULL || strcmp(column->name, "product_url") == 0 ||
+    if (cell->is != CELL_TEXT || find_private(cell->text) == nullptr ||
+        strstr(column->name, "explorer") != nullptr || strcmp(column->name, "product_url") == 0 ||
         strcmp(column->name, "user_agent") == 0) {
         sink_json.cell(writer, name, column, cell);
         return;
     }
     struct error shown = {.text = ""};
     const char *rest = cell->text;
-    for (const char *word; (word = find_private(rest)) != NULL; rest = skip_private(word))
+    for (const char *word; (word = find_private(rest)) != nullptr; rest = skip_private(word))
         error_append(&shown, "%.*s[hidden]", (int)(word - rest), rest);
     error_append(&shown, "%s", rest);
-    json_write_text(writer, name, strchr(cell->text, ' ') == NULL ? "" : shown.text);
+    json_write_text(writer, name, strchr(cell->text, ' ') == nullptr ? "" : shown.text);
 }
 
 struct sink_format document_visitors_format(void)

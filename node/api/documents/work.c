@@ -115,7 +115,7 @@ static enum found read_rows(const struct document_sources *sources, struct work_
             return found;
         if (key.day >= page->end_day)
             return FOUND_NO;
-        if (!add_rows(sources, &key, NULL, list, page))
+        if (!add_rows(sources, &key, nullptr, list, page))
             return FOUND_LATER;
     }
     return FOUND_YES;

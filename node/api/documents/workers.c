@@ -42,7 +42,7 @@ static const struct column worker_columns[] = {
         "for five minutes and ten times the usual interval. low: below half of its usual hashrate. "
         "mining: none of these. inactive: away for more than three days; forgotten after 30.",
         .words = "away silent low mining inactive", .ref = "WorkerState", .head = "state",
-        .metric = METRIC_SERIES("shoal_worker_state", "state", NULL,
+        .metric = METRIC_SERIES("shoal_worker_state", "state", nullptr,
                                 "1, with the current state of the worker as label.")),
     COLUMN("condition", view_worker, book.condition, TEXT,
            "The state as pages show it, where mining needs valid shares. waiting: connected, no "
@@ -144,7 +144,7 @@ static void put_workers(const struct document_sources *sources, struct document_
 {
     struct view_workers *list = document_workers_state(call);
     const struct api_value *name = document_value(call, "name");
-    struct worker_choice choice = {.name = name->is_given ? name->text : NULL,
+    struct worker_choice choice = {.name = name->is_given ? name->text : nullptr,
                                    .prefix = document_value(call, "prefix")->text,
                                    .text = document_value(call, "search")->text,
                                    .order = document_value(call, "sort")->text,
@@ -156,7 +156,7 @@ static void put_workers(const struct document_sources *sources, struct document_
         (has_address && !document_script(sources, call, "address", &payout)))
         return;
     if (!document_stepped(
-            call, view_workers_step(list, sources->view, has_address ? &payout : NULL, &choice)))
+            call, view_workers_step(list, sources->view, has_address ? &payout : nullptr, &choice)))
         return;
     const struct workers_page page = {*list, document_page(call, list->picks_count)};
     SINK_PUT(sink, &page);
@@ -199,8 +199,8 @@ struct worker_page {
 
 static const struct column worker_page_columns[] = {
     INLINE(worker_page, payout, document_payee_schema),
-    NESTED("worker", worker_page, worker, document_worker_schema, NULL),
-    NESTED("history", worker_page, history, document_worker_history_schema, NULL),
+    NESTED("worker", worker_page, worker, document_worker_schema, nullptr),
+    NESTED("history", worker_page, history, document_worker_history_schema, nullptr),
 };
 static const struct schema worker_page_schema =
     SCHEMA(worker_page, worker_page_columns, .name = "WorkerPage");
@@ -218,7 +218,7 @@ static void put_worker(const struct document_sources *sources, struct document_c
                       name);
         return;
     }
-    page.worker.payout = NULL; // the document has the address
+    page.worker.payout = nullptr; // the document has the address
     SINK_PUT(sink, &page);
 }
 

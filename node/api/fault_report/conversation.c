@@ -52,7 +52,7 @@ static void write_scalar(const struct message *message, const char *name,
     char text[LINE_SIZE_MAX];
     struct buffer *out = message->labels->out;
     const char *quote = value->kind == LINE_TEXT ? "\"" : "";
-    if (!line_to_text(value, text, sizeof(text), NULL))
+    if (!line_to_text(value, text, sizeof(text), nullptr))
         snprintf(text, sizeof(text), "%.*s", (int)value->size, value->text);
     bool is_hex = *quote != '\0' && text[strspn(text, "0123456789abcdefABCDEF")] == '\0';
     bool is_shown = labels_is_listed(numbers, text_span_of(name)) &&
@@ -76,7 +76,7 @@ static void write_scalar(const struct message *message, const char *name,
 static const char *parameter_name(const struct line *line, size_t place)
 {
     for (size_t i = 0; i < sizeof(methods) / sizeof(methods[0]) && place < LINE_PARAMS_MAX; i++) {
-        if (line_text_is(&line->method, methods[i].method) && methods[i].names[place] != NULL)
+        if (line_text_is(&line->method, methods[i].method) && methods[i].names[place] != nullptr)
             return methods[i].names[place];
     }
     return "";
@@ -98,7 +98,7 @@ static void write_value(const struct message *message, const char *name,
         write_text(out, i > 0 ? "," : "");
         snprintf(own, sizeof(own), "%s",
                  strcmp(name, "params") == 0 ? parameter_name(&message->line, i) : name);
-        if (line_to_text(&key, own, sizeof(own), NULL)) {
+        if (line_to_text(&key, own, sizeof(own), nullptr)) {
             labels_write_text(message->labels, own);
             write_text(out, ":");
         }
@@ -155,7 +155,7 @@ static void write_offset(const struct recorded_share *share, struct buffer *out)
 // Counts the private shares, and shows the form of the first one.
 static void write_private_shares(const struct transcript *list, struct labels *labels)
 {
-    const struct transcript_entry *first = NULL;
+    const struct transcript_entry *first = nullptr;
     size_t count = 0, accepted = 0;
     for (size_t i = 0; i < list->count; i++) {
         const struct recorded_share *share = &list->entries[i].share;
@@ -163,7 +163,7 @@ static void write_private_shares(const struct transcript *list, struct labels *l
             first = &list->entries[i];
         accepted += share->is_private && share->verdict == STRATUM_ACCEPTED;
     }
-    if (first == NULL)
+    if (first == nullptr)
         return;
     write_format(labels->out,
                  "Shares that are left out, because a public chain may have them: %zu accepted, "
@@ -177,7 +177,7 @@ void conversation_write(const struct recording *recording, struct now now, struc
                         struct buffer *out)
 {
     static const char *const kinds[] = {"device:", "node:  ", "device, invalid (masked):", "--"};
-    if (recording == NULL) {
+    if (recording == nullptr) {
         write_text(out, "There is no recording.\n");
         return;
     }
@@ -188,26 +188,26 @@ void conversation_write(const struct recording *recording, struct now now, struc
     strftime(date, sizeof(date), ", from %Y-%m-%d %H:%M:%S UTC",
              gmtime_r(&(time_t){wall_seconds(recording->begun.wall)}, &(struct tm){}));
     write_text(out, "Recording of ");
-    if (labels != NULL)
+    if (labels != nullptr)
         labels_write_value(labels, text_span_of(recording->device));
     else
         text_write_safe(out, recording->device);
-    write_format(out, "%s: %s.\n%s\n", labels == NULL ? date : "",
+    write_format(out, "%s: %s.\n%s\n", labels == nullptr ? date : "",
                  now.mono.ms < recording->until.ms ? "running" : "ended by its time or size",
                  list->count == 0 ? "No such device has connected." : "  seconds  connection");
-    for (; i < list->count && (labels == NULL || out->size - begin < SIZE_MAX_ALL); i++) {
+    for (; i < list->count && (labels == nullptr || out->size - begin < SIZE_MAX_ALL); i++) {
         const struct transcript_entry *entry = &list->entries[i];
-        if (labels != NULL && entry->share.is_private)
+        if (labels != nullptr && entry->share.is_private)
             continue;
         bool has_details = is_explained(list, entry);
         // The times of answers and new difficulties are those of private shares, and the intervals
         // between jobs would date the recording in the public share-chain.
-        if (labels != NULL && entry->kind == RECORDED_SENT)
+        if (labels != nullptr && entry->kind == RECORDED_SENT)
             write_format(out, "%9s", "");
         else
             write_format(out, "%9.3f", (double)(entry->at.ms - recording->begun.mono.ms) / 1000);
         write_format(out, "  #%u %s ", entry->connection, kinds[entry->kind]);
-        if (labels != NULL)
+        if (labels != nullptr)
             write_public(entry, has_details, labels);
         else
             text_write_safe(out, entry->text);
@@ -217,6 +217,6 @@ void conversation_write(const struct recording *recording, struct now now, struc
     }
     if (i < list->count)
         write_format(out, "(%zu more lines)\n", list->count - i);
-    if (labels != NULL)
+    if (labels != nullptr)
         write_private_shares(list, labels);
 }

@@ -5,7 +5,8 @@
 #include "node/api/fault_report/labels.h"
 #include "stratum/connections/recording.h"
 
-// With `labels`, whose buffer must be `out`, the text is that of the report. NULL redacts nothing.
+// With `labels`, whose buffer must be `out`, the text is that of the report. nullptr redacts
+// nothing.
 void conversation_write(const struct recording *recording, struct now now, struct labels *labels,
                         struct buffer *out);
 

@@ -96,13 +96,13 @@ static struct json_value find_member(struct json_value value, const char *path, 
 }
 
 // The time since the node's start or a fault would lead to its peer address and its payout address,
-// because the heights date the report. Returns a coarse form, or NULL for any other member.
+// because the heights date the report. Returns a coarse form, or nullptr for any other member.
 static const char *coarse_age(const char *name, uint64_t age)
 {
     bool is_ms =
         labels_is_listed(" answered_ms_ago confirmed_ms_ago template_age_ms ", text_span_of(name));
     if (!is_ms && !labels_is_listed(" uptime_s minutes_ago ", text_span_of(name)))
-        return NULL;
+        return nullptr;
     uint64_t minutes = age / (is_ms ? 60000 : strcmp(name, "uptime_s") == 0 ? 60 : 1);
     if (is_ms && minutes == 0) // the usual state of a healthy full node
         return "under a minute";
@@ -115,8 +115,8 @@ static void write_value(struct labels *labels, const char *name, struct json_val
     uint64_t count;
     size_t begin = labels->out->size;
     struct text_span raw = json_raw(value);
-    const char *age = json_to_u64(value, &count) ? coarse_age(name, count) : NULL;
-    if (age != NULL)
+    const char *age = json_to_u64(value, &count) ? coarse_age(name, count) : nullptr;
+    if (age != nullptr)
         write_text(labels->out, age);
     else if (json_is_number(value) || json_to_bool(value, &(bool){}) || strcmp(name, "code") == 0)
         write_bytes(labels->out, raw.at, raw.size);
@@ -221,7 +221,7 @@ static void write_head(struct labels *labels, const struct config *config)
         SHOAL_VERSION, commit_id, system.sysname, (int)strspn(system.release, "0123456789."),
         system.release, system.machine, net_cores_granted(""),
         sysconf(_SC_PHYS_PAGES) / (1048576 / sysconf(_SC_PAGESIZE)));
-    for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
+    for (size_t i = 0; (row = config_row(i)) != nullptr; i++) {
         struct buffer value = buffer_init(sizeof(*config));
         if (row->kind == CONFIG_PATH) // in the form in which error messages quote it
             config_row_write(row, config, &value);
@@ -245,7 +245,7 @@ void fault_report_write(const struct config *config, const struct buffer *facts,
     for (int pass = 0; pass < 2; pass++) {
         buffer_reset(out);
         write_head(&labels, config);
-        for (size_t i = 0; json != NULL && i < sizeof(sections) / sizeof(sections[0]); i++)
+        for (size_t i = 0; json != nullptr && i < sizeof(sections) / sizeof(sections[0]); i++)
             write_section(&labels, &sections[i], json_root(json));
     }
     write_text(out, "\n## Stratum messages\n");

@@ -7,7 +7,7 @@
 #include "stratum/connections/recording.h"
 
 // Writes at most 200 KB into the empty buffer. `facts` is a JSON object of documents by their
-// names, of which any may be missing. `recording` may be NULL.
+// names, of which any may be missing. `recording` may be nullptr.
 void fault_report_write(const struct config *config, const struct buffer *facts,
                         const struct recording *recording, struct now now, struct buffer *out);
 

@@ -49,7 +49,7 @@ static int compare_words(const void *word, const void *entry)
 
 static bool is_allowed(const char *word)
 {
-    return bsearch(word, vocabulary, vocabulary_count, sizeof(char *), compare_words) != NULL;
+    return bsearch(word, vocabulary, vocabulary_count, sizeof(char *), compare_words) != nullptr;
 }
 
 static bool is_short_number(const char *word)
@@ -63,7 +63,7 @@ static bool is_short_number(const char *word)
 static size_t bucket_of(const char *text, size_t size)
 {
     size_t hash = 0;
-    for (size_t i = 0; i < size && strchr(SEPARATORS, text[i]) == NULL; i++)
+    for (size_t i = 0; i < size && strchr(SEPARATORS, text[i]) == nullptr; i++)
         hash = 31 * hash + (size_t)tolower((unsigned char)text[i]);
     return hash % LABELS_BUCKETS;
 }
@@ -71,7 +71,7 @@ static size_t bucket_of(const char *text, size_t size)
 static struct label *find(const struct labels *labels, struct text_span text)
 {
     struct label *label = labels->buckets[bucket_of(text.at, text.size)];
-    while (label != NULL &&
+    while (label != nullptr &&
            (label->size != text.size || strncasecmp(label->text, text.at, text.size) != 0))
         label = label->next;
     return label;
@@ -79,7 +79,7 @@ static struct label *find(const struct labels *labels, struct text_span text)
 
 void labels_hide(struct labels *labels, struct text_span value)
 {
-    if (find(labels, value) != NULL)
+    if (find(labels, value) != nullptr)
         return;
     struct label **bucket = &labels->buckets[bucket_of(value.at, value.size)];
     struct label *label = memory_new(1, sizeof(*label) + value.size + 1);
@@ -91,7 +91,7 @@ void labels_hide(struct labels *labels, struct text_span value)
 void labels_clear(struct labels *labels)
 {
     for (size_t i = 0; i < LABELS_BUCKETS; i++) {
-        for (struct label *label; (label = labels->buckets[i]) != NULL; free(label)) {
+        for (struct label *label; (label = labels->buckets[i]) != nullptr; free(label)) {
             labels->buckets[i] = label->next;
             explicit_bzero(label->text, label->size);
         }
@@ -115,9 +115,9 @@ static const char *kind_of(const char *text)
         return "number";
     if (strlen(text) >= 8 && text[strspn(text, DIGITS "abcdefABCDEF")] == '\0')
         return "hex";
-    if (strcasestr(text, ".onion") != NULL)
+    if (strcasestr(text, ".onion") != nullptr)
         return "onion";
-    return strchr(text, '.') != NULL && home_network_has_name(text) ? "local-host" : "name";
+    return strchr(text, '.') != nullptr && home_network_has_name(text) ? "local-host" : "name";
 }
 
 // Writes the label for one IP address, host, port or other value that is not split further.
@@ -147,13 +147,13 @@ static bool write_address(struct labels *labels, const char *text)
     char kind[64], address[ADDRESS_SIZE_MAX];
     struct script script = {};
     size_t size = strcspn(text, "._/");
-    const struct chain_params *coin = size >= 26 ? address_find_coin(text, size) : NULL;
-    if (coin == NULL)
+    const struct chain_params *coin = size >= 26 ? address_find_coin(text, size) : nullptr;
+    if (coin == nullptr)
         return false;
     if (address_decode(coin, text, size, &script) != ADDRESS_OK ||
         !address_encode(coin, &script, address))
         snprintf(address, sizeof(address), "%.*s", (int)size, text);
-    snprintf(kind, sizeof(kind), "%s-%s-address", coin->name != NULL ? coin->name : coin->title,
+    snprintf(kind, sizeof(kind), "%s-%s-address", coin->name != nullptr ? coin->name : coin->title,
              types[script_kind(script.bytes, script.size)]);
     write_label(labels, kind, text_span_of(address));
     if (text[size] != '\0') {
@@ -172,8 +172,8 @@ void labels_write_value(struct labels *labels, struct text_span value)
     const char *file = strrchr(text, '/');
     struct url url = url_split(text);
     uint16_t number;
-    if (file != NULL && strchr("/~.", text[0]) != NULL) {
-        bool is_known = strchr(file, '.') != NULL && is_allowed(file + strspn(file, "/."));
+    if (file != nullptr && strchr("/~.", text[0]) != nullptr) {
+        bool is_known = strchr(file, '.') != nullptr && is_allowed(file + strspn(file, "/."));
         write_label(labels, "path",
                     is_known ? (struct text_span){text, (size_t)(file - text)} : value);
         write_text(labels->out, is_known ? file : "");
@@ -201,7 +201,7 @@ static bool may_stay(const struct labels *labels, struct text_span word, struct 
 {
     char text[WORD_SIZE];
     snprintf(text, sizeof(text), "%.*s", (int)word.size, word.at);
-    bool is_known = find(labels, word) != NULL;
+    bool is_known = find(labels, word) != nullptr;
     bool is_name = labels_is_listed(" worker user username account password pool ", before);
     bool is_quoted = (sign == '"' && !labels_is_listed(PUBLIC_QUOTES, before)) ||
                      (sign == '\'' && word.at[word.size] == '\'');
@@ -217,9 +217,9 @@ static bool may_stay(const struct labels *labels, struct text_span word, struct 
                (!is_known || word.size < KNOWN_MIN || is_allowed(text));
     // Quoted text is private, unless it is a shoal command, or a key or code such as
     // "bad-cb-amount".
-    if (is_quoted && strpbrk(text, "-_.") == NULL && strncmp(word.at, "shoal ", 6) != 0)
+    if (is_quoted && strpbrk(text, "-_.") == nullptr && strncmp(word.at, "shoal ", 6) != 0)
         return false;
-    if ((is_known && (is_name || strpbrk(text, DIGITS ".") != NULL)) ||
+    if ((is_known && (is_name || strpbrk(text, DIGITS ".") != nullptr)) ||
         (sign == '=' && labels_is_listed(" team ", before)))
         return false;
     if (!is_allowed(text) && text[strlen(text) - 1] == 's') // a plural that printf makes
@@ -236,11 +236,11 @@ static size_t measure_word(const struct labels *labels, const char *at, bool is_
                   (*at == '[' && strncmp(at + strspn(at, "[:abcdef" DIGITS), "]:", 2) == 0);
     const char *ends = is_url ? " \n\",;)" : *at == '/' ? ":" SEPARATORS : SEPARATORS; // FILE:LINE
     size_t size = strspn(at, PUNCTUATION) > 0 ? 0 : strcspn(at, ends);
-    while (size > 0 && strchr(PUNCTUATION, at[size - 1]) != NULL)
+    while (size > 0 && strchr(PUNCTUATION, at[size - 1]) != nullptr)
         size--;
     if (is_quoted_value)
         size = strcspn(at, "\"");
-    for (struct label *x = labels->buckets[bucket_of(at, SIZE_MAX)]; x != NULL; x = x->next) {
+    for (struct label *x = labels->buckets[bucket_of(at, SIZE_MAX)]; x != nullptr; x = x->next) {
         if (x->size > size && x->size >= KNOWN_MIN && strncmp(x->text, at, x->size) == 0)
             size = x->size;
     }
@@ -286,7 +286,7 @@ static bool has_shape(const char *shapes, const char *word)
 static bool is_product(const struct labels *labels, char *word)
 {
     size_t size = strspn(word, LETTERS);
-    if (find(labels, text_span_of(word)) != NULL ||
+    if (find(labels, text_span_of(word)) != nullptr ||
         (word[size] != '\0' && !has_shape(" 9 9a ", word + size)))
         return false;
     for (size_t end = 1; end <= size; end++) {

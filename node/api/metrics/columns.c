@@ -12,7 +12,7 @@ static const struct document *const documents[] = {
 };
 
 struct sample {
-    const struct column_metric *metric; // NULL once it is written
+    const struct column_metric *metric; // nullptr once it is written
     char label_value[32];
     double number;
 };
@@ -31,8 +31,8 @@ double metrics_number(const struct column *column, const struct cell *cell)
 
 static bool has_metrics(const void *out, const struct column *column)
 {
-    if (column->schema == NULL)
-        return column->metric != NULL;
+    if (column->schema == nullptr)
+        return column->metric != nullptr;
     if (column->type == COLUMN_LIST)
         return column->has_metrics;
     for (size_t i = 0; i < column->schema->columns_count; i++) {
@@ -54,19 +54,19 @@ static struct sample *add_sample(struct samples *samples, const struct column_me
 static void add_number(struct samples *samples, const struct column_metric *metric, double number)
 {
     unsigned position = 1;
-    for (size_t i = 0; metric->label != NULL && i < samples->count; i++) {
+    for (size_t i = 0; metric->label != nullptr && i < samples->count; i++) {
         struct sample *other = &samples->items[i];
         position += other->metric == metric ? 1 : 0;
-        if (metric->value != NULL && strcmp(other->label_value, metric->value) == 0 &&
+        if (metric->value != nullptr && strcmp(other->label_value, metric->value) == 0 &&
             strcmp(other->metric->name, metric->name) == 0) {
             other->number += number;
             return;
         }
     }
     struct sample *sample = add_sample(samples, metric, number);
-    if (metric->value != NULL)
+    if (metric->value != nullptr)
         snprintf(sample->label_value, sizeof(sample->label_value), "%s", metric->value);
-    else if (metric->label != NULL)
+    else if (metric->label != nullptr)
         snprintf(sample->label_value, sizeof(sample->label_value), "%u", position);
 }
 
@@ -87,9 +87,9 @@ static void add_words(struct samples *samples, const struct column *column, cons
 static void add_cell(void *samples, const char *, const struct column *column,
                      const struct cell *cell)
 {
-    if (column->schema == NULL && column->words != NULL) {
+    if (column->schema == nullptr && column->words != nullptr) {
         add_words(samples, column, cell->is == CELL_TEXT ? cell->text : "");
-    } else if (column->schema == NULL) {
+    } else if (column->schema == nullptr) {
         add_number(samples, column->metric, metrics_number(column, cell));
     } else if (column->type == COLUMN_NESTED) {
         for (size_t i = 0; i < column->schema->columns_count; i++) {
@@ -97,7 +97,7 @@ static void add_cell(void *samples, const char *, const struct column *column,
             struct cell none = {.is = member->type == COLUMN_COUNT ? CELL_UNSIGNED : CELL_NULL,
                                 .u64 = 0};
             if (has_metrics(samples, member))
-                add_cell(samples, NULL, member, &none);
+                add_cell(samples, nullptr, member, &none);
         }
     }
 }
@@ -109,10 +109,10 @@ static void write_metric(struct samples *samples, size_t first, struct prometheu
     prometheus_begin(text, metric->name, metric->help, metric->label);
     for (size_t i = first; i < samples->count; i++) {
         struct sample *sample = &samples->items[i];
-        if (sample->metric == NULL || strcmp(sample->metric->name, metric->name) != 0)
+        if (sample->metric == nullptr || strcmp(sample->metric->name, metric->name) != 0)
             continue;
         prometheus_add(text, sample->label_value, sample->number);
-        sample->metric = NULL;
+        sample->metric = nullptr;
     }
 }
 
@@ -127,7 +127,7 @@ void metrics_write_columns(const struct document_sources *sources, struct promet
         documents[i]->put(sources, &call, &sink);
     }
     for (size_t i = 0; i < samples.count; i++) {
-        if (samples.items[i].metric != NULL)
+        if (samples.items[i].metric != nullptr)
             write_metric(&samples, i, text);
     }
     free(samples.items);

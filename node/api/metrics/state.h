@@ -8,7 +8,7 @@
 
 struct metrics {
     const struct document_sources *sources;
-    const struct log_output *log_output; // NULL in tests that write no log
+    const struct log_output *log_output; // nullptr in tests that write no log
     int64_t work_made_ms;                // on the loop's clock; -1 never
     uint64_t templates_new, templates_refreshed;
     uint64_t reorganisations, links_left;

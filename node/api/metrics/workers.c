@@ -60,7 +60,7 @@ static void write_line(const struct series *series, const char *label_value, dou
     write_text(out, series->address);
     write_text(out, "\",worker=\"");
     prometheus_write_label(out, series->worker);
-    if (series->metric->label != NULL) {
+    if (series->metric->label != nullptr) {
         write_text(out, "\",");
         write_text(out, series->metric->label);
         write_text(out, "=\"");
@@ -106,7 +106,7 @@ static void write_worker(void *context, const struct view_worker *worker)
             write_line(series, "", 1);
         return;
     }
-    if (series->schema == NULL) {
+    if (series->schema == nullptr) {
         write_shares(series, worker->book.figures.shares);
         return;
     }
@@ -144,14 +144,14 @@ static void write_columns(struct series *series, const struct schema *schema, st
         struct schema inner;
         *narrow =
             (struct schema){.row_size = schema->row_size, .columns = &column, .columns_count = 1};
-        if (column.metric != NULL) {
+        if (column.metric != nullptr) {
             write_metric(series, column.metric, top, column.unit == UNIT_HASHRATE);
-        } else if (column.name == NULL) {
+        } else if (column.name == nullptr) {
             column.schema = &inner;
             write_columns(series, schema->columns[i].schema, &inner, top);
         }
     }
-    narrow->columns = NULL;
+    narrow->columns = nullptr;
 }
 
 void metrics_write_workers(const struct document_sources *sources, struct metrics_place *place,
@@ -159,9 +159,9 @@ void metrics_write_workers(const struct document_sources *sources, struct metric
 {
     struct series series = {
         .sources = sources, .place = place, .workers_left = METRICS_WORKERS_AT_ONCE, .out = out};
-    struct schema narrow = {.columns = NULL};
+    struct schema narrow = {.columns = nullptr};
     write_columns(&series, &document_worker_schema, &narrow, &narrow);
-    write_metric(&series, &idle_metric, NULL, false);
-    write_metric(&series, &shares_metric, NULL, false);
+    write_metric(&series, &idle_metric, nullptr, false);
+    write_metric(&series, &shares_metric, nullptr, false);
     place->is_done = place->metric == series.metrics_count;
 }

@@ -31,7 +31,7 @@ static void add_alert(void *context, const struct view_alert *alert)
     enum coin coin;
     enum problem_kind kind = view_problem_of_code(alert->code, &coin);
     const char **written = &series->written[kind][coin];
-    if (*written == NULL || strcmp(*written, alert->severity) != 0)
+    if (*written == nullptr || strcmp(*written, alert->severity) != 0)
         prometheus_add_info(series->text, labels, sizeof(labels) / sizeof(labels[0]));
     *written = alert->severity;
 }
@@ -40,7 +40,7 @@ static void write_alerts(const struct document_sources *sources, struct promethe
 {
     prometheus_begin(text, "shoal_alert",
                      "1 for each current alert, by code and severity: loss, warning or info.",
-                     NULL);
+                     nullptr);
     document_each_alert(sources, API_PUBLIC, add_alert, &(struct alert_series){.text = text});
 }
 
@@ -90,7 +90,8 @@ static void write_miners(const struct document_sources *sources, struct promethe
 {
     struct now now = view_now(sources->view);
     struct stratum_totals totals = view_stratum_totals(sources->view);
-    struct worker_counts workers = miner_book_count_workers(sources->books->miner_book, NULL, now);
+    struct worker_counts workers =
+        miner_book_count_workers(sources->books->miner_book, nullptr, now);
     prometheus_write(
         text, "shoal_miners_served",
         "1 while the node serves miners, 0 while it has no work for them or is drained.",
@@ -130,17 +131,17 @@ static void write_template(const struct metrics *metrics, const struct backend_v
     prometheus_add(text, "refresh", (double)metrics->templates_refreshed);
     prometheus_write(text, "shoal_template_height",
                      "Height of the block being mined; NaN without a template.",
-                     made != NULL ? (double)made->height : NAN);
+                     made != nullptr ? (double)made->height : NAN);
     prometheus_write(text, "shoal_template_age_seconds",
                      "Time since the current template was requested; NaN without one.",
-                     made != NULL ? template_age_s(metrics->sources, COIN_OWN, view) : NAN);
+                     made != nullptr ? template_age_s(metrics->sources, COIN_OWN, view) : NAN);
     prometheus_write(text, "shoal_template_transactions",
                      "Transactions in the template; NaN without one, or if it is borrowed.",
-                     made != NULL && !block_template_is_borrowed(made) ? (double)made->txs_count
-                                                                       : NAN);
+                     made != nullptr && !block_template_is_borrowed(made) ? (double)made->txs_count
+                                                                          : NAN);
     prometheus_write(text, "shoal_template_value_sats",
                      "Value of the block being mined, in satoshi; NaN without a template.",
-                     made != NULL ? (double)made->coinbase_value : NAN);
+                     made != nullptr ? (double)made->coinbase_value : NAN);
     prometheus_write(text, "shoal_work_age_seconds",
                      "Time since miners received new work; NaN without work.",
                      has_work ? (double)(now_ms - metrics->work_made_ms) / 1e3 : NAN);
@@ -279,10 +280,10 @@ static void write_aux(const struct document_sources *sources, struct prometheus_
     const struct backend_view *view = &daemons.backend;
     prometheus_write(text, "shoal_aux_template_height",
                      "Height of the next block of the auxiliary chain; NaN without a template.",
-                     newest == NULL ? NAN : (double)newest->height);
+                     newest == nullptr ? NAN : (double)newest->height);
     prometheus_write(text, "shoal_aux_template_value_sats",
                      "Value of that block in base units; NaN without a template.",
-                     newest == NULL ? NAN : (double)newest->coinbase_value);
+                     newest == nullptr ? NAN : (double)newest->coinbase_value);
     prometheus_write(text, "shoal_aux_template_age_seconds",
                      "Time since its template was requested; NaN without a template.",
                      template_age_s(sources, COIN_AUX, view));
@@ -350,10 +351,10 @@ static double count_files(void)
     if (stat("/proc/self/fd", &status) == 0 && status.st_size > 0)
         return (double)status.st_size;
     DIR *folder = opendir("/proc/self/fd");
-    if (folder == NULL)
+    if (folder == nullptr)
         return NAN;
     double count = -3;
-    while (readdir(folder) != NULL)
+    while (readdir(folder) != nullptr)
         count++;
     closedir(folder);
     return count;
@@ -368,8 +369,8 @@ static void write_process(const struct metrics *metrics, struct prometheus_text 
     getrusage(RUSAGE_SELF, &usage);
     bool has_limit = getrlimit(RLIMIT_NOFILE, &limit) == 0;
     FILE *file = fopen("/proc/self/statm", "r");
-    bool is_read = file != NULL && fgets(line, sizeof(line), file) != NULL;
-    if (file != NULL)
+    bool is_read = file != nullptr && fgets(line, sizeof(line), file) != nullptr;
+    if (file != nullptr)
         fclose(file);
     // The first two numbers of statm are pages of virtual and resident memory.
     double page_size = is_read ? (double)sysconf(_SC_PAGESIZE) : NAN;
@@ -378,7 +379,7 @@ static void write_process(const struct metrics *metrics, struct prometheus_text 
                      (double)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
                          (double)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6);
     prometheus_write(text, "process_resident_memory_bytes", "Resident memory.",
-                     (double)strtoull(at, NULL, 10) * page_size);
+                     (double)strtoull(at, nullptr, 10) * page_size);
     prometheus_write(text, "process_virtual_memory_bytes", "Virtual memory.", virtual);
     prometheus_write(text, "process_open_fds", "Open files and sockets.", count_files());
     prometheus_write(text, "process_max_fds", "Limit of open files and sockets.",
@@ -394,7 +395,7 @@ static void write_process(const struct metrics *metrics, struct prometheus_text 
     prometheus_add(text, metrics->sources->pool->name, 1);
     prometheus_write(
         text, "shoal_log_lines_dropped_total", "Log lines dropped because the output was not read.",
-        metrics->log_output == NULL ? 0 : (double)log_output_dropped(metrics->log_output));
+        metrics->log_output == nullptr ? 0 : (double)log_output_dropped(metrics->log_output));
 }
 
 static void write_stages(const struct metrics *metrics, struct prometheus_text *text)
@@ -406,7 +407,7 @@ static void write_stages(const struct metrics *metrics, struct prometheus_text *
         const char *name, *help, *label, *value;
     } stages[] = {
         {times.submit, "shoal_submit_answer_seconds",
-         "Time from receiving a submit to its answer, disk write included.", NULL, NULL},
+         "Time from receiving a submit to its answer, disk write included.", nullptr, nullptr},
         {times.work_made, "shoal_new_block_seconds",
          "Time from the daemon's report of a new block to each stage.", "stage", "work_made"},
         {times.first_notified, .value = "first_notified"},
@@ -415,14 +416,14 @@ static void write_stages(const struct metrics *metrics, struct prometheus_text *
          "Time from a miner's share to its first and last peer.", "stage", "first_peer"},
         {times.last_peer, .value = "last_peer"},
         {times.block, "shoal_block_answer_seconds",
-         "Time from finding a block to the first daemon's answer.", NULL, NULL},
-        {times.commit, "shoal_store_commit_seconds", "Duration of a synced write to disk.", NULL,
-         NULL},
+         "Time from finding a block to the first daemon's answer.", nullptr, nullptr},
+        {times.commit, "shoal_store_commit_seconds", "Duration of a synced write to disk.", nullptr,
+         nullptr},
         {times.turn, "shoal_loop_turn_seconds",
-         "Duration of one turn of the event loop; new events wait meanwhile.", NULL, NULL},
+         "Duration of one turn of the event loop; new events wait meanwhile.", nullptr, nullptr},
     };
     for (size_t i = 0; i < sizeof(stages) / sizeof(stages[0]); i++) {
-        if (stages[i].name != NULL)
+        if (stages[i].name != nullptr)
             prometheus_begin_histogram(text, stages[i].name, stages[i].help, stages[i].label);
         prometheus_add_histogram(text, stages[i].value, stages[i].histogram);
     }
@@ -431,7 +432,7 @@ static void write_stages(const struct metrics *metrics, struct prometheus_text *
 static void write_traces(const struct exporter *exporter, struct prometheus_text *text)
 {
     struct exporter_counts counts =
-        exporter == NULL ? (struct exporter_counts){} : exporter_counts(exporter);
+        exporter == nullptr ? (struct exporter_counts){} : exporter_counts(exporter);
     prometheus_write(text, "shoal_traces_sent_total", "Traces that the collector has accepted.",
                      (double)counts.sent);
     prometheus_write(text, "shoal_traces_dropped_total",
@@ -453,7 +454,7 @@ void metrics_write(const struct metrics *metrics, const struct http_server_count
     write_process(metrics, &text);
     write_stages(metrics, &text);
     write_traces(metrics->sources->exporter, &text);
-    if (metrics->sources->pool->aux_chain != NULL)
+    if (metrics->sources->pool->aux_chain != nullptr)
         write_aux(metrics->sources, &text);
 }
 

@@ -45,7 +45,7 @@ struct api_events {
     uint64_t forgotten[API_EVENT_VARIANTS_COUNT]; // the newest number that has left the history
     struct event_rate rates[API_EVENT_VARIANTS_COUNT];
     enum api_event_kind making;
-    const char *making_name; // NULL between events
+    const char *making_name; // nullptr between events
     struct buffer text;
     struct json_writer writer;
 };
@@ -85,7 +85,7 @@ static void forget_oldest(struct api_events *events)
 
 void api_events_free(struct api_events *events)
 {
-    if (events == NULL)
+    if (events == nullptr)
         return;
     while (events->ring.count > 0)
         forget_oldest(events);
@@ -160,8 +160,8 @@ const struct schema api_event_skipped_schema =
 
 static void begin_event(struct json_writer *writer, const char *kind, const struct event_head *head)
 {
-    struct sink sink = sink_make(&sink_json, writer, &api_event_head_schema, NULL);
-    json_begin_object(writer, NULL);
+    struct sink sink = sink_make(&sink_json, writer, &api_event_head_schema, nullptr);
+    json_begin_object(writer, nullptr);
     json_write_text(writer, "event", kind);
     SINK_PUT(&sink, head);
 }
@@ -169,7 +169,7 @@ static void begin_event(struct json_writer *writer, const char *kind, const stru
 static void begin_numbered(struct api_events *events, enum api_event_kind kind, const char *name,
                            const struct event_head *head)
 {
-    assert(events->making_name == NULL);
+    assert(events->making_name == nullptr);
     events->making = kind;
     events->making_name = name;
     buffer_reset(&events->text);
@@ -189,14 +189,14 @@ struct json_writer *api_event_begin(struct api_events *events, enum api_event_ki
 
 void api_event_end(struct api_events *events)
 {
-    assert(events->making_name != NULL);
+    assert(events->making_name != nullptr);
     json_end_object(&events->writer);
     struct http_message *message = events->text.failed
-                                       ? NULL
+                                       ? nullptr
                                        : http_message_new(events->making_name, events->next_number,
                                                           events->text.data, events->text.size);
-    events->making_name = NULL;
-    if (message == NULL) {
+    events->making_name = nullptr;
+    if (message == nullptr) {
         events->rates[events->making].unstated++;
         return;
     }
@@ -221,7 +221,8 @@ void api_events_send_skipped(struct api_events *events, struct now now)
         events->rates[kind].unstated = 0;
         begin_numbered(events, kind, API_EVENT_SKIPPED,
                        &(struct event_head){.number = events->next_number, .at_ms = now.wall.ms});
-        struct sink sink = sink_make(&sink_json, &events->writer, &api_event_skipped_schema, NULL);
+        struct sink sink =
+            sink_make(&sink_json, &events->writer, &api_event_skipped_schema, nullptr);
         SINK_PUT(&sink, &row);
         api_event_end(events);
     }
@@ -240,7 +241,7 @@ static struct http_message *missed_new(uint64_t number, const char *cause, struc
     struct json_writer writer = json_writer_init(&text);
     begin_event(&writer, API_EVENT_MISSED,
                 &(struct event_head){.number = number, .at_ms = now.wall.ms});
-    struct sink sink = sink_make(&sink_json, &writer, &api_event_missed_schema, NULL);
+    struct sink sink = sink_make(&sink_json, &writer, &api_event_missed_schema, nullptr);
     SINK_PUT(&sink, &(struct missed_row){cause});
     json_end_object(&writer);
     return http_message_new(API_EVENT_MISSED, 0, text.data, text.size);

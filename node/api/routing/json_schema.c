@@ -19,7 +19,7 @@ static const struct value_type {
     [COLUMN_NUMBER] = {.json = "number"},
     [COLUMN_ESTIMATE] = {.json = "number"},
     [COLUMN_TEXT] = {.json = "string"},
-    [COLUMN_TIME] = {"integer", "Time", "Seconds since 1970.", NULL},
+    [COLUMN_TIME] = {"integer", "Time", "Seconds since 1970.", nullptr},
     [COLUMN_SATS] = {"string", "Sats",
                      "Amount in base units of the coin (satoshi), as decimal text.",
                      DECIMAL_PATTERN},
@@ -41,7 +41,7 @@ struct component {
     const struct value_type *type;
     const struct column *column;
     const struct schema *schema;
-    struct envelope envelope; // of the schema; without one its tag is NULL
+    struct envelope envelope; // of the schema; without one its tag is nullptr
 };
 
 void json_schema_clear(struct json_schema *out)
@@ -63,7 +63,7 @@ static void refer(struct json_schema *out, struct component component)
 
 static void write_doc(struct json_writer *writer, const char *doc)
 {
-    if (doc != NULL)
+    if (doc != nullptr)
         json_write_text(writer, "description", doc);
 }
 
@@ -74,8 +74,8 @@ static void write_type(struct json_writer *writer, const char *type, bool is_nul
         return;
     }
     json_begin_array(writer, "type");
-    json_write_text(writer, NULL, type);
-    json_write_text(writer, NULL, "null");
+    json_write_text(writer, nullptr, type);
+    json_write_text(writer, nullptr, "null");
     json_end_array(writer);
 }
 
@@ -86,7 +86,7 @@ static void begin_or_null(struct json_writer *writer, bool is_nullable)
     if (!is_nullable)
         return;
     json_begin_array(writer, "oneOf");
-    json_begin_object(writer, NULL);
+    json_begin_object(writer, nullptr);
 }
 
 static void end_or_null(struct json_writer *writer, bool is_nullable)
@@ -94,7 +94,7 @@ static void end_or_null(struct json_writer *writer, bool is_nullable)
     if (!is_nullable)
         return;
     json_end_object(writer);
-    json_begin_object(writer, NULL);
+    json_begin_object(writer, nullptr);
     json_write_text(writer, "type", "null");
     json_end_object(writer);
     json_end_array(writer);
@@ -102,11 +102,11 @@ static void end_or_null(struct json_writer *writer, bool is_nullable)
 
 void json_schema_write_words(struct json_writer *writer, const char *words)
 {
-    const char *separator = strchr(words, '|') != NULL ? "|" : " ";
+    const char *separator = strchr(words, '|') != nullptr ? "|" : " ";
     json_begin_array(writer, "enum");
     while (*words != '\0') {
         size_t size = strcspn(words, separator);
-        json_write_text_sized(writer, NULL, words, size);
+        json_write_text_sized(writer, nullptr, words, size);
         words += size + strspn(words + size, separator);
     }
     json_end_array(writer);
@@ -119,12 +119,12 @@ static void write_value(struct json_schema *out, const struct column *column, bo
     // Nullable times and bytes get a plain type instead of a reference, as in the OpenAPI
     // descriptions of earlier releases.
     bool is_plain = is_nullable && (column->type == COLUMN_TIME || column->type == COLUMN_HEX);
-    if (column->words != NULL) {
+    if (column->words != nullptr) {
         begin_or_null(writer, is_nullable);
         write_type(writer, type->json, false);
         json_schema_write_words(writer, column->words);
         end_or_null(writer, is_nullable);
-    } else if (type->name != NULL && !is_plain) {
+    } else if (type->name != nullptr && !is_plain) {
         begin_or_null(writer, is_nullable);
         refer(out, (struct component){type->name, .type = type});
         end_or_null(writer, is_nullable);
@@ -140,15 +140,15 @@ static void write_value(struct json_schema *out, const struct column *column, bo
 static void write_column(struct json_schema *out, const char *name, const struct column *column,
                          const char *doc);
 
-// doc: replaces the sentence of the first column; may be NULL.
+// doc: replaces the sentence of the first column; may be nullptr.
 static void write_properties(struct json_schema *out, const struct schema *schema, const char *doc)
 {
     for (size_t i = 0; i < schema->columns_count; i++) {
         const struct column *column = &schema->columns[i];
-        const char *own_doc = i == 0 && doc != NULL ? doc : column->doc;
-        assert(column->schema == NULL || column->source != NULL ||
+        const char *own_doc = i == 0 && doc != nullptr ? doc : column->doc;
+        assert(column->schema == nullptr || column->source != nullptr ||
                column->size == column->schema->row_size);
-        if (column->name == NULL)
+        if (column->name == nullptr)
             write_properties(out, column->schema, own_doc);
         else
             write_column(out, column->name, column, own_doc);
@@ -161,10 +161,10 @@ static void write_required(struct json_writer *writer, const struct schema *sche
         const struct column *column = &schema->columns[i];
         if (column->omit.test != WHEN_NEVER)
             continue;
-        if (column->name == NULL)
+        if (column->name == nullptr)
             write_required(writer, column->schema);
         else
-            json_write_text(writer, NULL, column->name);
+            json_write_text(writer, nullptr, column->name);
     }
 }
 
@@ -175,20 +175,20 @@ static void write_object(struct json_schema *out, const struct schema *schema,
     write_type(writer, "object", is_nullable);
     json_write_bool(writer, "additionalProperties", false);
     json_begin_array(writer, "required");
-    if (envelope != NULL) {
-        json_write_text(writer, NULL, envelope->tag);
+    if (envelope != nullptr) {
+        json_write_text(writer, nullptr, envelope->tag);
         write_required(writer, envelope->head);
     }
     write_required(writer, schema);
     json_end_array(writer);
     json_begin_object(writer, "properties");
-    if (envelope != NULL) {
+    if (envelope != nullptr) {
         json_begin_object(writer, envelope->tag);
         json_write_text(writer, "const", envelope->value);
         json_end_object(writer);
-        write_properties(out, envelope->head, NULL);
+        write_properties(out, envelope->head, nullptr);
     }
-    write_properties(out, schema, NULL);
+    write_properties(out, schema, nullptr);
     json_end_object(writer);
 }
 
@@ -198,7 +198,7 @@ static void write_tuple(struct json_schema *out, const struct schema *schema, bo
     write_type(writer, "array", is_nullable);
     json_begin_array(writer, "prefixItems");
     for (size_t i = 0; i < schema->columns_count; i++)
-        write_column(out, NULL, &schema->columns[i], schema->columns[i].doc);
+        write_column(out, nullptr, &schema->columns[i], schema->columns[i].doc);
     json_end_array(writer);
     json_write_bool(writer, "items", false);
     json_write_u64(writer, "minItems", schema->columns_count);
@@ -221,12 +221,12 @@ static void write_row(struct json_schema *out, const struct schema *schema,
 void json_schema_write(struct json_schema *out, const struct schema *schema,
                        const struct envelope *envelope)
 {
-    if (schema->name == NULL)
+    if (schema->name == nullptr)
         write_row(out, schema, envelope, false);
     else
-        refer(out,
-              (struct component){schema->name, .schema = schema,
-                                 .envelope = envelope != NULL ? *envelope : (struct envelope){}});
+        refer(out, (struct component){schema->name, .schema = schema,
+                                      .envelope =
+                                          envelope != nullptr ? *envelope : (struct envelope){}});
 }
 
 static void write_list(struct json_schema *out, const struct column *column, bool is_nullable)
@@ -242,7 +242,7 @@ static void write_list(struct json_schema *out, const struct column *column, boo
     if (column->max > 0)
         json_write_u64(writer, "maxItems", column->max);
     json_begin_object(writer, "items");
-    json_schema_write(out, schema, NULL);
+    json_schema_write(out, schema, nullptr);
     json_end_object(writer);
 }
 
@@ -250,15 +250,15 @@ static void write_list(struct json_schema *out, const struct column *column, boo
 static void write_content(struct json_schema *out, const struct column *column)
 {
     bool is_nullable = column->null.test != WHEN_NEVER;
-    if (column->schema == NULL) {
+    if (column->schema == nullptr) {
         write_value(out, column, is_nullable);
     } else if (column->type == COLUMN_LIST) {
         write_list(out, column, is_nullable);
-    } else if (column->schema->name == NULL) {
-        write_row(out, column->schema, NULL, is_nullable);
+    } else if (column->schema->name == nullptr) {
+        write_row(out, column->schema, nullptr, is_nullable);
     } else {
         begin_or_null(out->writer, is_nullable);
-        json_schema_write(out, column->schema, NULL);
+        json_schema_write(out, column->schema, nullptr);
         end_or_null(out->writer, is_nullable);
     }
 }
@@ -267,7 +267,7 @@ static void write_column(struct json_schema *out, const char *name, const struct
                          const char *doc)
 {
     json_begin_object(out->writer, name);
-    if (column->ref != NULL) {
+    if (column->ref != nullptr) {
         refer(out, (struct component){column->ref, .column = column});
     } else {
         write_doc(out->writer, doc);
@@ -281,18 +281,18 @@ static void write_component(struct json_schema *out, struct component component)
 {
     struct json_writer *writer = out->writer;
     json_begin_object(writer, component.name);
-    if (component.type != NULL) {
+    if (component.type != nullptr) {
         write_doc(writer, component.type->doc);
         write_type(writer, component.type->json, false);
-        if (component.type->pattern != NULL)
+        if (component.type->pattern != nullptr)
             json_write_text(writer, "pattern", component.type->pattern);
-    } else if (component.column != NULL) {
+    } else if (component.column != nullptr) {
         write_doc(writer, component.column->doc);
         write_content(out, component.column);
     } else {
         write_doc(writer, component.schema->doc);
         write_row(out, component.schema,
-                  component.envelope.tag != NULL ? &component.envelope : NULL, false);
+                  component.envelope.tag != nullptr ? &component.envelope : nullptr, false);
     }
     json_end_object(writer);
 }

@@ -23,7 +23,7 @@ void json_schema_clear(struct json_schema *out);
 
 // All functions write members of an object that the caller has begun.
 
-// The schema, or a reference to it. envelope may be NULL.
+// The schema, or a reference to it. envelope may be nullptr.
 void json_schema_write(struct json_schema *out, const struct schema *schema,
                        const struct envelope *envelope);
 // A member for each component that was referred to, in the order of their names.

@@ -38,10 +38,10 @@ static void write_about(struct json_writer *writer)
                     "those before it: public, viewer, operator, admin.");
     json_end_object(writer);
     json_begin_array(writer, "servers");
-    json_begin_object(writer, NULL);
+    json_begin_object(writer, nullptr);
     json_write_text_sized(writer, "url", API_PREFIX, strlen(API_PREFIX) - 1);
     json_end_object(writer);
-    json_begin_object(writer, NULL);
+    json_begin_object(writer, nullptr);
     json_write_text(writer, "url", "../v1");
     json_write_text(writer, "description",
                     "Relative to this document, for a node that a proxy serves below a path.");
@@ -74,13 +74,13 @@ static void write_security(struct json_writer *writer, bool is_optional)
     static const char *const schemes[] = {"token", "session"};
     json_begin_array(writer, "security");
     for (size_t i = 0; i < sizeof(schemes) / sizeof(schemes[0]); i++) {
-        json_begin_object(writer, NULL);
+        json_begin_object(writer, nullptr);
         json_begin_array(writer, schemes[i]);
         json_end_array(writer);
         json_end_object(writer);
     }
     if (is_optional) {
-        json_begin_object(writer, NULL);
+        json_begin_object(writer, nullptr);
         json_end_object(writer);
     }
     json_end_array(writer);
@@ -122,7 +122,7 @@ static void write_parameters(struct json_writer *writer, const struct api_route 
     for (size_t i = 0; i < api_route_url_count(route); i++) {
         const struct api_parameter *parameter = &route->parameters[i];
         bool is_in_path = i < api_route_path_count(route);
-        json_begin_object(writer, NULL);
+        json_begin_object(writer, nullptr);
         json_write_text(writer, "name", parameter->name);
         json_write_text(writer, "in", is_in_path ? "path" : "query");
         json_write_bool(writer, "required", is_in_path);
@@ -139,7 +139,7 @@ static void write_parameters(struct json_writer *writer, const struct api_route 
 static void begin_content(struct json_writer *writer, const char *media_type)
 {
     json_begin_object(writer, "content");
-    json_begin_object(writer, media_type != NULL ? media_type : "application/json");
+    json_begin_object(writer, media_type != nullptr ? media_type : "application/json");
     json_begin_object(writer, "schema");
 }
 
@@ -155,13 +155,13 @@ static void write_request_body(struct json_writer *writer, const struct api_rout
     const struct api_parameter *parameters = route->parameters;
     json_begin_object(writer, "requestBody");
     json_write_bool(writer, "required", true);
-    begin_content(writer, NULL);
+    begin_content(writer, nullptr);
     json_write_text(writer, "type", "object");
     json_write_bool(writer, "additionalProperties", false);
     json_begin_array(writer, "required");
     for (size_t i = api_route_url_count(route); i < route->parameters_count; i++) {
         if (parameters[i].is_required)
-            json_write_text(writer, NULL, parameters[i].name);
+            json_write_text(writer, nullptr, parameters[i].name);
     }
     json_end_array(writer);
     json_begin_object(writer, "properties");
@@ -188,11 +188,11 @@ static void write_bytes_body(struct json_writer *writer)
 
 static const char *describe_answer(const struct api_route *route)
 {
-    if (route->answer_doc != NULL)
+    if (route->answer_doc != nullptr)
         return route->answer_doc;
     if (route->method != HTTP_GET)
         return "Done.";
-    return route->media_type != NULL ? "The file." : "The document.";
+    return route->media_type != nullptr ? "The file." : "The document.";
 }
 
 static void write_answer(struct json_schema *out, const struct api_route *route)
@@ -200,7 +200,7 @@ static void write_answer(struct json_schema *out, const struct api_route *route)
     struct json_writer *writer = out->writer;
     json_begin_object(writer, "200");
     json_write_text(writer, "description", describe_answer(route));
-    if (route->method == HTTP_GET && route->events == NULL) {
+    if (route->method == HTTP_GET && route->events == nullptr) {
         json_begin_object(writer, "headers");
         json_begin_object(writer, "ETag");
         json_begin_object(writer, "schema");
@@ -210,11 +210,11 @@ static void write_answer(struct json_schema *out, const struct api_route *route)
         json_end_object(writer);
     }
     begin_content(writer, route->media_type);
-    if (route->events != NULL)
+    if (route->events != nullptr)
         json_write_text(writer, "$ref", "#/components/schemas/Event");
-    else if (route->media_type != NULL)
+    else if (route->media_type != nullptr)
         json_write_text(writer, "type", "string");
-    else if (route->schema == NULL)
+    else if (route->schema == nullptr)
         json_write_text(writer, "type", "object");
     else
         json_schema_write(
@@ -255,13 +255,13 @@ static void write_operation(struct json_schema *out, const struct api_route *rou
 {
     struct json_writer *writer = out->writer;
     char id[64];
-    snprintf(id, sizeof(id), "%s", route->id != NULL ? route->id : route->name);
-    for (char *at = id; (at = strpbrk(at, "/-")) != NULL;)
+    snprintf(id, sizeof(id), "%s", route->id != nullptr ? route->id : route->name);
+    for (char *at = id; (at = strpbrk(at, "/-")) != nullptr;)
         *at = '_';
     json_begin_object(writer, api_route_method_text(route));
     json_write_text(writer, "operationId", id);
     json_write_text(writer, "summary", route->summary);
-    if (route->doc != NULL)
+    if (route->doc != nullptr)
         json_write_text(writer, "description", route->doc);
     json_write_text(writer, "x-role", api_role_text(route->role));
     write_security(writer, route->role == API_PUBLIC);
@@ -300,7 +300,7 @@ static void write_paths(struct json_schema *out, const struct api_route **routes
 
 static void write_event_kind(struct json_schema *out, const char *kind, const struct schema *schema)
 {
-    json_begin_object(out->writer, NULL);
+    json_begin_object(out->writer, nullptr);
     json_schema_write(out, schema, &(struct envelope){"event", kind, &api_event_head_schema});
     json_end_object(out->writer);
 }
@@ -327,13 +327,13 @@ static void write_components(struct json_schema *out, const struct api_route **r
     json_begin_object(writer, "Problem");
     json_write_text(writer, "description", "The problem, and a valid value.");
     begin_content(writer, "application/problem+json");
-    json_schema_write(out, &http_problem_schema, NULL);
+    json_schema_write(out, &http_problem_schema, nullptr);
     end_content(writer);
     json_end_object(writer);
     json_end_object(writer);
     json_begin_object(writer, "schemas");
     for (size_t i = 0; i < count; i++) {
-        if (routes[i]->events != NULL)
+        if (routes[i]->events != nullptr)
             write_event(out, routes[i]->events);
     }
     json_schema_write_components(out);
@@ -344,7 +344,7 @@ static void write_components(struct json_schema *out, const struct api_route **r
 void openapi_write(api_route_list *routes, struct buffer *out)
 {
     size_t count = 0;
-    while (routes(count) != NULL)
+    while (routes(count) != nullptr)
         count++;
     const struct api_route **sorted = memory_new(count, sizeof(const struct api_route *));
     for (size_t i = 0; i < count; i++)

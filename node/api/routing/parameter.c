@@ -16,7 +16,7 @@ const struct api_parameter *api_parameter_find(const struct api_parameter *param
         if (strcmp(parameters[i].name, name) == 0)
             return &parameters[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 void api_parameter_default(const struct api_parameter *parameter, struct api_value *value)
@@ -108,7 +108,7 @@ bool api_parameter_read(const struct api_parameter *parameter, const char *text,
                         struct api_value *value, struct error *detail)
 {
     *value = (struct api_value){.is_given = true};
-    if (size >= sizeof(value->text) || memchr(text, '\0', size) != NULL ||
+    if (size >= sizeof(value->text) || memchr(text, '\0', size) != nullptr ||
         !is_right(parameter, text, size, value))
         return refuse(parameter, text, size, detail);
     memcpy(value->text, text, size);
@@ -150,7 +150,7 @@ static const struct api_parameter *find_member(const struct api_body *body, cons
         if (strlen(own) == size && memcmp(own, name, size) == 0)
             return &body->parameters[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool refuse_unknown(const struct api_body *body, struct api_problem *problem)
@@ -160,7 +160,7 @@ static bool refuse_unknown(const struct api_body *body, struct api_problem *prob
     for (size_t i = 0; i < body->count && size < sizeof(names); i++)
         size += (size_t)snprintf(names + size, sizeof(names) - size, "%s%s", i == 0 ? "" : ", ",
                                  body->parameters[i].name);
-    return api_problem_set(problem, 400, NULL, "Unknown field. Valid fields: %s.", names);
+    return api_problem_set(problem, 400, nullptr, "Unknown field. Valid fields: %s.", names);
 }
 
 // The message repeats nothing of the text, which may be a password.
@@ -211,12 +211,12 @@ bool api_body_read(const struct api_body *body, struct json_value object, struct
     for (struct json_value v = json_first(object); json_exists(v); v = json_next(v)) {
         struct text_span name = json_name(v);
         const struct api_parameter *member = find_member(body, name.at, name.size);
-        if (member != NULL) {
+        if (member != nullptr) {
             if (!read_member(member, v, &values[member - body->parameters], problem))
                 return false;
             continue;
         }
-        if (body->command == NULL || strlen(body->command) != name.size ||
+        if (body->command == nullptr || strlen(body->command) != name.size ||
             memcmp(body->command, name.at, name.size) != 0)
             return refuse_unknown(body, problem);
     }

@@ -37,7 +37,7 @@ struct api_value {
     char text[API_TEXT_SIZE]; // percent-decoded
 };
 
-// The row with this name; NULL if unknown.
+// The row with this name; nullptr if unknown.
 const struct api_parameter *api_parameter_find(const struct api_parameter *parameters, size_t count,
                                                const char *name);
 // Sets the default value: the row's number, its first word, or "".
@@ -50,7 +50,7 @@ bool api_parameter_read(const struct api_parameter *parameter, const char *text,
 // Why a request failed: a problem document (RFC 9457) for the API, an error for the control socket.
 struct api_problem {
     int status;            // HTTP status: 400, 403, 404, 409, 429, 503; 0 for none
-    const char *parameter; // the invalid parameter, or NULL; static text
+    const char *parameter; // the invalid parameter, or nullptr; static text
     int64_t retry_after_s; // for status 429
     struct error detail;   // a sentence with the fault and the valid values
 };
@@ -68,7 +68,7 @@ void api_problem_write(const char *sentence, struct buffer *out);
 struct api_body {
     const struct api_parameter *parameters;
     size_t count;
-    const char *command; // a member to ignore, or NULL
+    const char *command; // a member to ignore, or nullptr
 };
 // Fills values[i] for parameter i, with defaults for missing members. False (400) with the problem,
 // also for an unknown member.

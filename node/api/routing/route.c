@@ -50,7 +50,7 @@ bool api_role_from_text(const char *text, enum api_role *role)
 
 size_t api_route_path_count(const struct api_route *route)
 {
-    return route->path != NULL && strchr(route->path, '{') != NULL ? 1 : 0;
+    return route->path != nullptr && strchr(route->path, '{') != nullptr ? 1 : 0;
 }
 
 size_t api_route_url_count(const struct api_route *route)
@@ -78,14 +78,14 @@ bool api_route_read_line(const struct api_route *route, struct json_value line,
     return api_body_read(&body, line, values, problem);
 }
 
-static const struct column head_columns[] = {COLUMN("now", now, wall, TIME, NULL)};
+static const struct column head_columns[] = {COLUMN("now", now, wall, TIME, nullptr)};
 const struct schema api_answer_head_schema = SCHEMA(now, head_columns);
 
 struct sink api_answer_begin(const struct api_route *route, struct now now,
                              struct json_writer *writer, const void *context)
 {
-    struct sink head = sink_make(&sink_json, writer, &api_answer_head_schema, NULL);
-    json_begin_object(writer, NULL);
+    struct sink head = sink_make(&sink_json, writer, &api_answer_head_schema, nullptr);
+    json_begin_object(writer, nullptr);
     json_write_text(writer, "document", route->name);
     SINK_PUT(&head, &now);
     return sink_make(&sink_json, writer, route->schema, context);
@@ -100,7 +100,7 @@ struct api_router *api_router_new(const char *prefix)
 
 void api_router_free(struct api_router *router)
 {
-    if (router == NULL)
+    if (router == nullptr)
         return;
     free(router->entries);
     free(router);
@@ -109,7 +109,7 @@ void api_router_free(struct api_router *router)
 void api_router_add(struct api_router *router, const struct api_route *route, api_answer *answer,
                     void *context)
 {
-    if (route->path == NULL)
+    if (route->path == nullptr)
         return;
     assert(route->parameters_count <= API_PARAMETERS_MAX);
     assert(route->parameters_count >= api_route_path_count(route));
@@ -121,7 +121,7 @@ void api_router_add(struct api_router *router, const struct api_route *route, ap
 static bool path_matches(const char *form, const char *path, const char **name, size_t *name_size)
 {
     const char *brace = strchr(form, '{');
-    if (brace == NULL)
+    if (brace == nullptr)
         return strcmp(form, path) == 0;
     size_t before = (size_t)(brace - form);
     if (strncmp(form, path, before) != 0)
@@ -144,7 +144,7 @@ static bool fail_method(const bool allowed[HTTP_OTHER], struct http_reply *reply
                                      size == 0 ? "" : ", ", names[i]);
     }
     struct error detail = error_make("This path accepts only %s.", reply->allow);
-    return http_reply_fail(reply, 405, NULL, detail.text);
+    return http_reply_fail(reply, 405, nullptr, detail.text);
 }
 
 bool api_router_find(const struct api_router *router, struct api_call *call,
@@ -171,11 +171,11 @@ bool api_router_find(const struct api_router *router, struct api_call *call,
         call->name[name_size] = '\0';
         is_exact = api_route_path_count(route) == 0;
     }
-    if (call->route != NULL)
+    if (call->route != nullptr)
         return true;
     if (is_there)
         return fail_method(allowed, reply);
-    return http_reply_fail(reply, 404, NULL,
+    return http_reply_fail(reply, 404, nullptr,
                            "Nothing at this path. " API_PREFIX "openapi.json lists all paths.");
 }
 
@@ -194,7 +194,7 @@ bool api_call_permitted(const struct api_call *call, enum api_role role_min,
               "a token of that role."
             : "This requires the role %s, which your account or token does not have.",
         api_role_text(wanted));
-    return http_reply_fail(reply, has_no_account ? 401 : 403, NULL, detail.text);
+    return http_reply_fail(reply, has_no_account ? 401 : 403, nullptr, detail.text);
 }
 
 static bool percent_decode(const char *text, size_t size, bool is_query, char out[API_TEXT_SIZE])
@@ -264,8 +264,8 @@ static bool read_pair(struct api_call *call, const char *pair, size_t size,
 {
     const struct api_route *route = call->route;
     const char *equals = memchr(pair, '=', size);
-    size_t name_size = equals == NULL ? size : (size_t)(equals - pair);
-    size_t value_size = equals == NULL ? 0 : size - name_size - 1;
+    size_t name_size = equals == nullptr ? size : (size_t)(equals - pair);
+    size_t value_size = equals == nullptr ? 0 : size - name_size - 1;
     char name[API_TEXT_SIZE], text[API_TEXT_SIZE];
     if (!percent_decode(pair, name_size, true, name))
         return fail_unknown(route, "?", reply);
@@ -273,7 +273,7 @@ static bool read_pair(struct api_call *call, const char *pair, size_t size,
     const struct api_parameter *first = in_path > 0 ? &route->parameters[1] : route->parameters;
     const struct api_parameter *parameter =
         api_parameter_find(first, api_route_url_count(route) - in_path, name);
-    if (parameter == NULL)
+    if (parameter == nullptr)
         return fail_unknown(route, name, reply);
     struct api_value *value = &call->values[parameter - route->parameters];
     if (value->is_given) {
@@ -309,21 +309,21 @@ static bool read_body(struct api_call *call, struct http_reply *reply)
     const struct http_request *request = call->request;
     if (!api_route_has_body(call->route))
         return request->body_size == 0 || call->route->takes_bytes ||
-               http_reply_fail(reply, 400, NULL, "This request must not have a body.");
+               http_reply_fail(reply, 400, nullptr, "This request must not have a body.");
     // This also blocks forms of other sites: browsers let them send this type only with permission.
     if (!is_json(request->fields[HTTP_CONTENT_TYPE]))
         return http_reply_fail(
-            reply, 415, NULL,
+            reply, 415, nullptr,
             "The body must be a JSON object, sent with \"Content-Type: application/json\".");
     struct json *json = json_parse(request->body, request->body_size, BODY_TOKENS_MAX);
     size_t first = api_route_url_count(call->route);
     struct api_body body = {call->route->parameters + first, call->route->parameters_count - first,
-                            NULL};
+                            nullptr};
     struct api_problem problem;
     bool is_read =
-        json != NULL && json_is_object(json_root(json))
+        json != nullptr && json_is_object(json_root(json))
             ? api_body_read(&body, json_root(json), call->values + first, &problem)
-            : api_problem_set(&problem, 400, NULL,
+            : api_problem_set(&problem, 400, nullptr,
                               "The body is not a valid JSON object, or has too many members.");
     json_free(json);
     if (!is_read)
@@ -341,6 +341,6 @@ bool api_call_read(struct api_call *call, struct http_reply *reply)
 
 void api_call_clear(struct api_call *call)
 {
-    if (call->route != NULL && api_route_has_body(call->route))
+    if (call->route != nullptr && api_route_has_body(call->route))
         explicit_bzero(call->values, sizeof(call->values));
 }

@@ -36,7 +36,7 @@ struct api_identity {
 struct api_route {
     const char *name;        // command of the control socket, and the member "document"
     enum http_method method; // HTTP_GET includes HEAD
-    const char *path;        // after the prefix: "links/{id}"; NULL: control socket only
+    const char *path;        // after the prefix: "links/{id}"; nullptr: control socket only
     enum api_role role;      // minimum role
     bool is_open;            // public even with http-public=0, such as signing in
     // The first parameter is in the path if the path has braces. GET takes the others from the
@@ -46,14 +46,14 @@ struct api_route {
     bool takes_bytes;   // the body is a piece of a file, and the parameters are in the query
     bool changes_store; // the answer has "is_on_disk", even if this request has written nothing
     const struct schema *schema;        // members of the answer after "document" and "now"
-    const char *media_type;             // NULL: JSON
+    const char *media_type;             // nullptr: JSON
     const struct schema *const *events; // for a stream: one schema per event kind (events.h)
 
     // Only for OpenAPI
     const char *summary;
-    const char *doc;        // further sentences, or NULL
-    const char *answer_doc; // NULL: the usual sentence
-    const char *id;         // operation id; NULL: the name, which must then be unique
+    const char *doc;        // further sentences, or nullptr
+    const char *answer_doc; // nullptr: the usual sentence
+    const char *id;         // operation id; nullptr: the name, which must then be unique
     int problems[3];        // HTTP statuses besides 400, 429, 503 and those of a missing role
 };
 // clang-format off
@@ -67,7 +67,7 @@ struct api_route {
            .null = IF_ZERO, .ref = "Next")
 // clang-format on
 
-// The i-th route of a table; NULL past the end. A table's rows begin with their route.
+// The i-th route of a table; nullptr past the end. A table's rows begin with their route.
 typedef const struct api_route *api_route_list(size_t i);
 
 // How many of its parameters are in the path, and how many in path and query together.

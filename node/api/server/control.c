@@ -30,7 +30,7 @@ struct control {
 };
 
 struct control_client {
-    struct control *control; // NULL after the control socket was freed
+    struct control *control; // nullptr after the control socket was freed
     struct net_connection *connection;
     struct net_timer *idle;
     TAILQ_ENTRY(control_client) link;
@@ -43,13 +43,13 @@ struct control_client {
 
 static void client_forget(struct control_client *client)
 {
-    assert(client->control != NULL);
+    assert(client->control != nullptr);
     backup_end(client->control->actions, client->number);
     document_queue_remove(client->control->queue, &client->wait);
     document_progress_clear(&client->wait.progress);
     TAILQ_REMOVE(&client->control->clients, client, link);
     client->control->clients_count--;
-    client->control = NULL;
+    client->control = nullptr;
 }
 
 static void client_is_active(struct control_client *client)
@@ -74,9 +74,9 @@ static void client_drop(struct control_client *client)
 // newest answer always fits.
 static void drop_unread(struct control *control)
 {
-    struct control_client *quietest = NULL;
+    struct control_client *quietest = nullptr;
     size_t unread = 0;
-    for (struct control_client *at = TAILQ_FIRST(&control->clients); at != NULL;
+    for (struct control_client *at = TAILQ_FIRST(&control->clients); at != nullptr;
          at = TAILQ_NEXT(at, link)) {
         size_t queued = net_connection_queued(at->connection);
         unread += queued;
@@ -102,8 +102,8 @@ static void answer_lines(struct control_client *client);
 static size_t line_size(const struct control_client *client)
 {
     const struct buffer *input = &client->input;
-    const uint8_t *end = input->size == 0 ? NULL : memchr(input->data, '\n', input->size);
-    return end == NULL ? input->size : (size_t)(end - input->data);
+    const uint8_t *end = input->size == 0 ? nullptr : memchr(input->data, '\n', input->size);
+    return end == nullptr ? input->size : (size_t)(end - input->data);
 }
 
 static void remove_line(struct control_client *client)
@@ -123,9 +123,9 @@ static void on_answer(struct access_task *task)
 {
     const struct control *control = task->caller.context;
     struct control_client *client = TAILQ_FIRST(&control->clients);
-    while (client != NULL && client->number != task->caller.ticket)
+    while (client != nullptr && client->number != task->caller.ticket)
         client = TAILQ_NEXT(client, link);
-    if (client == NULL || client->is_ended) // the change was made nevertheless
+    if (client == nullptr || client->is_ended) // the change was made nevertheless
         return;
     if (task->change.problem.status != 0)
         api_problem_write(task->change.problem.detail.text, &task->document);
@@ -244,7 +244,7 @@ static void on_drained(void *context, struct net_connection *)
 static void on_closed(void *context, struct net_connection *, const char *)
 {
     struct control_client *client = context;
-    if (client->control != NULL)
+    if (client->control != nullptr)
         client_forget(client);
     net_timer_free(client->idle);
     buffer_clear(&client->input);
@@ -299,16 +299,16 @@ struct control *control_new(struct node_actions *actions, struct document_queue 
     control->queue = queue;
     TAILQ_INIT(&control->clients);
     control->listener = net_listener_open(actions->core->loop, &options, &reason);
-    if (control->listener != NULL)
+    if (control->listener != nullptr)
         return control;
     error_set(error, "data: cannot open the control socket: %s", reason.text);
     free(control);
-    return NULL;
+    return nullptr;
 }
 
 void control_free(struct control *control)
 {
-    if (control == NULL)
+    if (control == nullptr)
         return;
     net_listener_close(control->listener);
     while (!TAILQ_EMPTY(&control->clients))

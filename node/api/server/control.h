@@ -11,9 +11,9 @@ struct control;
 struct node_actions;
 struct document_queue;
 
-// NULL with an error.
+// nullptr with an error.
 struct control *control_new(struct node_actions *actions, struct document_queue *queue,
                             struct error *error);
-void control_free(struct control *control); // NULL is allowed
+void control_free(struct control *control); // nullptr is allowed
 
 #endif

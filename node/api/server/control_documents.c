@@ -13,12 +13,12 @@ struct parameter_row {
 };
 
 static const struct column parameter_columns[] = {
-    COLUMN("name", parameter_row, parameter.name, TEXT, NULL),
-    COLUMN("kind", parameter_row, kind, TEXT, NULL, .words = "number hash word name"),
+    COLUMN("name", parameter_row, parameter.name, TEXT, nullptr),
+    COLUMN("kind", parameter_row, kind, TEXT, nullptr, .words = "number hash word name"),
     COLUMN("min", parameter_row, parameter.min, COUNT, "Of a number, or of the size of a name."),
-    COLUMN("max", parameter_row, parameter.max, COUNT, NULL),
+    COLUMN("max", parameter_row, parameter.max, COUNT, nullptr),
     COLUMN("number", parameter_row, parameter.number, COUNT, "The default of a number."),
-    COLUMN("words", parameter_row, parameter.words, TEXT, NULL, .null = IF_UNSET),
+    COLUMN("words", parameter_row, parameter.words, TEXT, nullptr, .null = IF_UNSET),
 };
 static const struct schema parameter_schema = SCHEMA(parameter_row, parameter_columns);
 
@@ -40,10 +40,10 @@ static void put_parameters(struct sink *sink, const void *parent)
 }
 
 static const struct column route_columns[] = {
-    COLUMN("method", route_row, method, TEXT, NULL),
-    COLUMN("path", route_row, route.path, TEXT, NULL),
-    COLUMN("role", route_row, role, TEXT, NULL),
-    COLUMN("has_body", route_row, has_body, BOOL, NULL),
+    COLUMN("method", route_row, method, TEXT, nullptr),
+    COLUMN("path", route_row, route.path, TEXT, nullptr),
+    COLUMN("role", route_row, role, TEXT, nullptr),
+    COLUMN("has_body", route_row, has_body, BOOL, nullptr),
     LIST("parameters", put_parameters, parameter_schema, "Those in the path and the query."),
 };
 static const struct schema route_schema = SCHEMA(route_row, route_columns);
@@ -54,7 +54,7 @@ static void put_routes(struct sink *sink, const void *)
     const struct api_route *route;
     if (sources->config->http_listen[0] == '\0')
         return;
-    for (size_t i = 0; (route = web_route_get(i)) != NULL; i++) {
+    for (size_t i = 0; (route = web_route_get(i)) != nullptr; i++) {
         struct route_row row = {*route, api_route_method_text(route), api_role_text(route->role),
                                 api_route_has_body(route)};
         SINK_PUT(sink, &row);
@@ -91,8 +91,8 @@ static void write_unknown(struct buffer *out)
     char known[512] = "";
     size_t used = 0;
     const struct document *document;
-    for (size_t i = 0; (document = document_get(i)) != NULL && used < sizeof(known); i++) {
-        if (document->write_csv != NULL)
+    for (size_t i = 0; (document = document_get(i)) != nullptr && used < sizeof(known); i++) {
+        if (document->write_csv != nullptr)
             continue;
         int added = snprintf(known + used, sizeof(known) - used, "%s%s", i == 0 ? "" : ", ",
                              document->route.name);
@@ -115,7 +115,7 @@ static enum found answer_root(const struct document_sources *sources, struct jso
     }
     const struct document *document =
         strcmp(name, routes_document.route.name) == 0 ? &routes_document : document_find(name);
-    if (document == NULL || document->write_csv != NULL) {
+    if (document == nullptr || document->write_csv != nullptr) {
         write_unknown(out);
         return FOUND_NO;
     }
@@ -136,7 +136,7 @@ enum found control_documents_answer(const struct document_sources *sources, cons
                                     struct buffer *out)
 {
     struct json *json = json_parse(request, size, REQUEST_TOKENS_MAX);
-    if (json == NULL) {
+    if (json == nullptr) {
         api_problem_write("the request is not valid JSON", out);
         return FOUND_NO;
     }

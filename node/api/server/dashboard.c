@@ -9,7 +9,7 @@ static bool open_server(struct node_dashboard *dashboard, struct error *error)
     if (dashboard->config->http_listen[0] == '\0')
         return true;
     dashboard->server = web_server_new(dashboard, error);
-    if (dashboard->server == NULL)
+    if (dashboard->server == nullptr)
         return false;
     dashboard->login = web_login_new(dashboard, web_server_router(dashboard->server));
     web_actions_add(dashboard, web_server_router(dashboard->server));
@@ -20,8 +20,8 @@ static void close_server(struct node_dashboard *dashboard)
 {
     web_server_free(dashboard->server);
     web_login_free(dashboard->login);
-    dashboard->server = NULL;
-    dashboard->login = NULL;
+    dashboard->server = nullptr;
+    dashboard->login = nullptr;
 }
 
 static void reopen_as_before(struct node_dashboard *dashboard)
@@ -65,6 +65,6 @@ void dashboard_close(struct node_dashboard *dashboard)
 
 void dashboard_follow(struct node_dashboard *dashboard)
 {
-    if (dashboard->port->change != NULL)
+    if (dashboard->port->change != nullptr)
         net_timer_start(dashboard->change_timer, dashboard->port->change->due);
 }

@@ -20,13 +20,13 @@ struct node_dashboard {
     struct net_loop *loop;
     struct log *log;
     const struct env *env;
-    struct access *access; // NULL in tests without accounts
+    struct access *access; // nullptr in tests without accounts
     struct metrics *metrics;
     struct node_actions *actions;
     struct http_port *port; // opened and closed with the dashboard
     struct document_sources *sources;
     struct document_queue *queue;
-    // State; the first three are NULL without http-listen
+    // State; the first three are nullptr without http-listen
     struct web_server *server;
     struct web_login *login;
     struct web_events *events;

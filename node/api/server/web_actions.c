@@ -57,8 +57,8 @@ static void answer_operation(void *context, const struct api_call *call, struct 
 
 void web_actions_add(struct node_dashboard *dashboard, struct api_router *router)
 {
-    for (size_t i = 0; access_action_route(i) != NULL; i++)
+    for (size_t i = 0; access_action_route(i) != nullptr; i++)
         api_router_add(router, access_action_route(i), answer_action, dashboard);
-    for (size_t i = 0; action_route(i) != NULL; i++)
+    for (size_t i = 0; action_route(i) != nullptr; i++)
         api_router_add(router, action_route(i), answer_operation, dashboard);
 }

@@ -26,13 +26,14 @@ void web_backup_end(struct web_backup *backup)
     backup->ticket = 0;
 }
 
-// NULL if the download has ended meanwhile, perhaps with its server.
+// nullptr if the download has ended meanwhile, perhaps with its server.
 static struct web_backup *find(const struct access_task *task)
 {
     const struct node_dashboard *dashboard = task->caller.context;
     struct web_backup *backup =
-        dashboard->server == NULL ? NULL : web_server_backup(dashboard->server);
-    return backup != NULL && (backup->ticket | WEB_TICKET) == task->caller.ticket ? backup : NULL;
+        dashboard->server == nullptr ? nullptr : web_server_backup(dashboard->server);
+    return backup != nullptr && (backup->ticket | WEB_TICKET) == task->caller.ticket ? backup
+                                                                                     : nullptr;
 }
 
 static void fill(void *context, struct http_reply *reply)
@@ -53,7 +54,7 @@ static void fill(void *context, struct http_reply *reply)
 static void on_first(struct access_task *task)
 {
     struct web_backup *backup = find(task);
-    if (backup == NULL)
+    if (backup == nullptr)
         return;
     web_server_answer(backup->dashboard, backup->ticket, fill, task);
     if (task->change.problem.status != 0)
@@ -64,7 +65,7 @@ static void on_next(struct access_task *task)
 {
     struct web_backup *backup = find(task);
     const struct api_problem *problem = &task->change.problem;
-    if (backup == NULL)
+    if (backup == nullptr)
         return;
     bool is_last = problem->status != 0 || !backup_has_more(backup->dashboard->actions);
     if (problem->status != 0)
@@ -75,7 +76,7 @@ static void on_next(struct access_task *task)
         web_backup_end(backup);
     http_server_send_part(
         backup->http, ticket,
-        problem->status != 0 ? NULL : http_body_new(task->document.data, task->document.size),
+        problem->status != 0 ? nullptr : http_body_new(task->document.data, task->document.size),
         is_last);
 }
 
@@ -91,7 +92,7 @@ void web_backup_answer(void *context, const struct api_call *call, struct http_r
 {
     struct web_backup *backup = context;
     if (backup->ticket != 0) {
-        http_reply_fail(reply, 409, NULL,
+        http_reply_fail(reply, 409, nullptr,
                         "Another backup is in progress. Try again when it has ended.");
         return;
     }

@@ -65,7 +65,7 @@ size_t web_changes_cost(const struct http_request *request)
 // Appends the patch for the next version. True if a document had to be written or compared for it.
 static bool write_next_change(struct changes_request *request)
 {
-    struct web_renewal renewal = {.patch = NULL};
+    struct web_renewal renewal = {.patch = nullptr};
     const char *version = request->versions[request->done];
     if (request->text.size < FULL_SIZE)
         renewal = web_documents_renew(request->documents, version, request->role);
@@ -73,7 +73,7 @@ static bool write_next_change(struct changes_request *request)
     write_text(&request->text, request->done++ == 0 ? "" : ",");
     if (strcmp(version, request->marks[0]) == 0 || strcmp(version, request->marks[1]) == 0) {
         write_format(&request->text, "[\"%s\",{\"1\":%" PRId64 "}]", version, request->now_s);
-    } else if (patch == NULL) {
+    } else if (patch == nullptr) {
         write_text(&request->text, "null");
     } else {
         write_format(&request->text, "[\"%s\",", patch->version);
@@ -129,8 +129,8 @@ static void write_session_mark(const struct web_changes *changes, const struct a
     char facts[sizeof(*who)];
     uint8_t hash[crypto_generichash_BYTES_MIN];
     snprintf(facts, sizeof(facts), "%d %d %" PRIu64 " %s", (int)who->role,
-             access != NULL && access_has_totp(access, who->name), who->session, who->token);
-    crypto_generichash(hash, sizeof(hash), (const uint8_t *)facts, strlen(facts), NULL, 0);
+             access != nullptr && access_has_totp(access, who->name), who->session, who->token);
+    crypto_generichash(hash, sizeof(hash), (const uint8_t *)facts, strlen(facts), nullptr, 0);
     json_write_hex(writer, "session", hash, 4);
 }
 
@@ -142,7 +142,7 @@ void web_changes_mark(const struct node_dashboard *dashboard, const struct api_c
     uint8_t hash[crypto_generichash_BYTES_MIN];
     if (who->session != 0 && strcmp(route, "tokens") == 0) {
         facts[2] = access_tokens_mark(dashboard->access, who, call->now);
-    } else if (who->session != 0 && who->role == API_ADMIN && dashboard->actions != NULL &&
+    } else if (who->session != 0 && who->role == API_ADMIN && dashboard->actions != nullptr &&
                http_list_has("accounts, audit, settings", route)) {
         facts[2] = audit_next_number(access_audit(dashboard->access)); // each change has a line
         facts[3] = swarm_is_first_node(dashboard->actions->mining->swarm) ? 1 : 2;
@@ -150,7 +150,7 @@ void web_changes_mark(const struct node_dashboard *dashboard, const struct api_c
     } else {
         return;
     }
-    crypto_generichash(hash, sizeof(hash), (const uint8_t *)facts, sizeof(facts), NULL, 0);
+    crypto_generichash(hash, sizeof(hash), (const uint8_t *)facts, sizeof(facts), nullptr, 0);
     hex_encode(hash, HTTP_VERSION_SIZE / 2, out);
 }
 
@@ -191,7 +191,7 @@ struct web_changes *web_changes_new(struct node_dashboard *dashboard,
 
 void web_changes_free(struct web_changes *changes)
 {
-    if (changes == NULL)
+    if (changes == nullptr)
         return;
     document_queue_free(changes->queue);
     free(changes);

@@ -57,7 +57,7 @@ struct web_documents {
 static void forget(struct web_documents *documents, size_t i)
 {
     struct http_body *body = documents->cache[i].body;
-    assert(body != NULL);
+    assert(body != nullptr);
     documents->cache_bytes -= body->size;
     http_body_unref(body);
     documents->cache_count--;
@@ -75,7 +75,7 @@ static void forget_old(struct web_documents *documents, struct mono_time now)
 static void hash_question(const struct document_call *call, uint8_t out[16])
 {
     crypto_generichash_state state;
-    crypto_generichash_init(&state, NULL, 0, 16);
+    crypto_generichash_init(&state, nullptr, 0, 16);
     for (size_t i = 0; i < call->document->route.parameters_count; i++) {
         const struct api_value *value = &call->values[i];
         uint8_t is_given = value->is_given;
@@ -98,7 +98,7 @@ static const struct cached_document *find(const struct web_documents *documents,
         if (is_same(&documents->cache[i], wanted))
             return &documents->cache[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 static void keep(struct web_documents *documents, const struct cached_document *made)
@@ -153,7 +153,7 @@ static enum found attempt(struct document_request *request, const struct cached_
     const struct mono_time now = view_now(sources->view).mono;
     struct kept_state *kept = find_state(request->documents, wanted), *own = &request->reading;
     request->call.keeps_state = wanted->document->has_lasting_state;
-    if (request->call.keeps_state && progress->state == NULL) {
+    if (request->call.keeps_state && progress->state == nullptr) {
         *own = (struct kept_state){*wanted, sources->store->payment_changes_count, *progress};
         own->key.good_until = mono_after(now, STATE_LIFE_MS);
         if (is_same(&kept->key, wanted) && kept->changes_count == own->changes_count &&
@@ -167,7 +167,7 @@ static enum found attempt(struct document_request *request, const struct cached_
     if (found == FOUND_YES && request->call.keeps_state) {
         document_progress_clear(&kept->progress);
         *kept = (struct kept_state){own->key, own->changes_count, *progress};
-        *progress = (struct document_progress){.state = NULL};
+        *progress = (struct document_progress){.state = nullptr};
     }
     return found;
 }
@@ -187,8 +187,8 @@ static bool fill(void *state, struct document_progress *progress, struct http_re
     hash_question(call, wanted.question);
     forget_old(documents, now);
     const bool has_begun = call->has_parts;
-    const struct cached_document *cached = has_begun ? NULL : find(documents, &wanted);
-    if (cached == NULL) {
+    const struct cached_document *cached = has_begun ? nullptr : find(documents, &wanted);
+    if (cached == nullptr) {
         request->has_missed_cache = true;
         enum found found = attempt(request, &wanted, progress, reply->text);
         if (found == FOUND_NO) {
@@ -198,9 +198,9 @@ static bool fill(void *state, struct document_progress *progress, struct http_re
         if (found != FOUND_YES)
             return found == FOUND_NO;
     }
-    if (document->write_csv != NULL) {
+    if (document->write_csv != nullptr) {
         reply->content_type = "text/csv; charset=utf-8";
-        reply->notes_count = cached != NULL ? cached->notes_count : call->notes_count;
+        reply->notes_count = cached != nullptr ? cached->notes_count : call->notes_count;
     }
     if (has_begun || call->has_parts) {
         reply->body = http_body_new_part(reply->text->data, reply->text->size);
@@ -208,7 +208,7 @@ static bool fill(void *state, struct document_progress *progress, struct http_re
         reply->has_etag = false;
         return true;
     }
-    if (cached == NULL) {
+    if (cached == nullptr) {
         add_answer(documents, call, &wanted, reply->text);
         cached = &wanted;
     }
@@ -224,10 +224,10 @@ struct web_renewal web_documents_renew(struct web_documents *documents, const ch
                                        enum api_role role)
 {
     struct document_request request = {.documents = documents};
-    struct web_renewal renewal = {.patch = NULL};
+    struct web_renewal renewal = {.patch = nullptr};
     if (!web_versions_find(documents->versions, version, role, &request.call))
         return renewal;
-    struct document_progress progress = {.state = NULL};
+    struct document_progress progress = {.state = nullptr};
     struct buffer text = buffer_init(DOCUMENT_SIZE_MAX);
     struct http_reply reply = http_reply_init(&text);
     if (fill(&request, &progress, &reply))
@@ -264,14 +264,14 @@ struct web_documents *web_documents_new(const struct document_sources *sources,
     documents->queue = queue;
     documents->held = held;
     documents->versions = web_versions_new();
-    for (size_t i = 0; document_route(i) != NULL; i++)
+    for (size_t i = 0; document_route(i) != nullptr; i++)
         api_router_add(router, document_route(i), answer_document, documents);
     return documents;
 }
 
 void web_documents_free(struct web_documents *documents)
 {
-    if (documents == NULL)
+    if (documents == nullptr)
         return;
     while (documents->cache_count > 0)
         forget(documents, 0);

@@ -19,9 +19,9 @@ void web_documents_free(struct web_documents *documents);
 
 // The patch that updates a client's copy of a document.
 struct web_renewal {
-    // Valid until the next request or renewal. NULL if the client must request the document itself:
-    // the version is unknown or belongs to another role, or the document now needs another attempt,
-    // is too large or has failed.
+    // Valid until the next request or renewal. nullptr if the client must request the document
+    // itself: the version is unknown or belongs to another role, or the document now needs another
+    // attempt, is too large or has failed.
     const struct web_patch *patch;
     bool is_public;  // clients without credentials may read the same
     bool was_costly; // a document was written or compared for it

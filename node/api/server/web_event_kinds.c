@@ -59,7 +59,7 @@ struct link_event {
 
 static const struct column link_columns[] = {
     COLUMN("height", link_event, view.height, COUNT, "Height in the share-chain."),
-    COLUMN("id", link_event, view.id, ID, NULL),
+    COLUMN("id", link_event, view.id, ID, nullptr),
     INLINE(link_event, address, address_schema),
     COLUMN("grains", link_event, view.grains_count, COUNT,
            "Shares that the link credits besides its own."),
@@ -81,8 +81,8 @@ struct block_event {
 static const struct column block_columns[] = {
     COLUMN("block", block_event, block.find.number, COUNT,
            "Number among the blocks of its chain found by this node, from 1."),
-    COLUMN("id", block_event, block.id, BLOCK_ID, NULL),
-    COLUMN("height", block_event, block.height, COUNT, NULL),
+    COLUMN("id", block_event, block.id, BLOCK_ID, nullptr),
+    COLUMN("height", block_event, block.height, COUNT, nullptr),
     INLINE(block_event, address, address_schema,
            .doc =
                "Payout address of the miner on the pool's own chain; null: its script has none."),
@@ -242,11 +242,11 @@ static void send_row(const struct event_target *to, enum api_event_kind kind, co
     api_event_end(to->events);
 }
 
-// script may be NULL.
+// script may be nullptr.
 static struct event_address address_of(const struct event_target *to, const struct script *script)
 {
     struct event_address address;
-    if (script == NULL || script->size == 0 ||
+    if (script == nullptr || script->size == 0 ||
         !address_encode(to->sources->pool->chain, script, address.text))
         address.text[0] = '\0';
     return address;
@@ -292,7 +292,7 @@ static void send_block(const struct event_target *to, const struct ledger_block 
     struct block_event row = {
         .block = *block,
         .address = address_of(to, &block->payout_script),
-        .fate = block->find.has_fate ? block_fate_text(block->find.fate) : NULL,
+        .fate = block->find.has_fate ? block_fate_text(block->find.fate) : nullptr,
         .maturity = view_maturity(to->sources->view, block),
     };
     send_row(to, kind, &row, sizeof(row));
@@ -309,7 +309,7 @@ static void send_job(const struct event_target *to, const struct mint *mint, boo
 static void send_miner(const struct event_target *to, const struct stratum_session_view *session,
                        const char *reason)
 {
-    enum api_event_kind kind = reason == NULL ? API_EVENT_MINER_UP : API_EVENT_MINER_DOWN;
+    enum api_event_kind kind = reason == nullptr ? API_EVENT_MINER_UP : API_EVENT_MINER_DOWN;
     if (!is_wanted(to, kind))
         return;
     struct miner_event row = {session->channel.number, address_of(to, session->payout),
@@ -320,7 +320,7 @@ static void send_miner(const struct event_target *to, const struct stratum_sessi
 static void send_peer(const struct event_target *to, const struct hash256 *id, bool is_inbound,
                       const char *reason)
 {
-    enum api_event_kind kind = reason == NULL ? API_EVENT_PEER_UP : API_EVENT_PEER_DOWN;
+    enum api_event_kind kind = reason == nullptr ? API_EVENT_PEER_UP : API_EVENT_PEER_DOWN;
     struct peer_event row = {*id, is_inbound ? "inbound" : "outbound", reason};
     if (is_wanted(to, kind))
         send_row(to, kind, &row, sizeof(row));

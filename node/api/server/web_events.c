@@ -35,7 +35,7 @@ struct sent_daemons {
 
 struct web_events {
     struct node_dashboard *dashboard;
-    struct http_server *server; // NULL before web_events_serve
+    struct http_server *server; // nullptr before web_events_serve
     struct api_events *events;
     struct net_timer *timer;
     struct stream_wish wish;
@@ -89,7 +89,7 @@ static void on_timer(void *context, struct now now)
 static void on_sent(void *context, enum api_event_kind kind, struct http_message *message)
 {
     struct web_events *events = context;
-    if (events->server != NULL)
+    if (events->server != nullptr)
         http_server_publish(events->server, 1u << kind, message);
 }
 
@@ -204,7 +204,7 @@ void web_events_answer(void *context, const struct api_call *call, struct http_r
                                  .has_last = call->values[1].is_given || last_id[0] != '\0',
                                  .position = {call->values[1].number, KINDS_ALL}};
     if (!request->wants_socket && !accepts_events(request->fields[HTTP_ACCEPT])) {
-        http_reply_fail(reply, 406, NULL,
+        http_reply_fail(reply, 406, nullptr,
                         "Send \"Accept: text/event-stream\", or open a WebSocket.");
         return;
     }
@@ -216,7 +216,7 @@ void web_events_answer(void *context, const struct api_call *call, struct http_r
         return;
     }
     if (last_id[0] != '\0' && !read_number(last_id, &wish->position.number)) {
-        http_reply_fail(reply, 400, NULL,
+        http_reply_fail(reply, 400, nullptr,
                         "The header Last-Event-ID must be the number of an event.");
         return;
     }
@@ -247,7 +247,7 @@ void web_events_serve(struct web_events *events, struct http_server *server)
 
 void web_events_free(struct web_events *events)
 {
-    if (events == NULL)
+    if (events == nullptr)
         return;
     net_timer_free(events->timer);
     net_timer_free(events->access_timer);

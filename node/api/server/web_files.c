@@ -22,7 +22,7 @@ struct web_files *web_files_new(void)
 {
     const struct web_file *file;
     struct web_files *files = memory_new(1, sizeof(*files));
-    for (; (file = web_file_get(files->count)) != NULL; files->count++) {
+    for (; (file = web_file_get(files->count)) != nullptr; files->count++) {
         assert(files->count < FILES_MAX);
         files->files[files->count] = (struct page_file){file, http_body_new(file->data, file->size),
                                                         http_body_new(file->gzip, file->gzip_size)};
@@ -32,7 +32,7 @@ struct web_files *web_files_new(void)
 
 void web_files_free(struct web_files *files)
 {
-    if (files == NULL)
+    if (files == nullptr)
         return;
     for (size_t i = 0; i < files->count; i++) {
         http_body_unref(files->files[i].plain);

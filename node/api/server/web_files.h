@@ -8,7 +8,7 @@
 struct web_files;
 
 struct web_files *web_files_new(void);
-void web_files_free(struct web_files *files); // NULL is allowed
+void web_files_free(struct web_files *files); // nullptr is allowed
 // Answers with the file at `path`, compressed if the client accepts it. False if there is none.
 bool web_files_answer(const struct web_files *files, const char *path,
                       const struct http_request *request, struct http_reply *reply);

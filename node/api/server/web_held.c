@@ -27,17 +27,17 @@ static void request_free(struct held_request *request)
     free(request);
 }
 
-// Answers a held request with `problem`. If that is NULL, makes another attempt at the real answer.
-// False if the request must keep waiting.
+// Answers a held request with `problem`. If that is nullptr, makes another attempt at the real
+// answer. False if the request must keep waiting.
 static bool answer_late(struct held_request *request, const struct api_problem *problem)
 {
     struct http_reply reply = request->reply;
     struct buffer text = buffer_init(DOCUMENT_SIZE_MAX);
     reply.text = &text;
-    if (problem != NULL)
+    if (problem != nullptr)
         api_problem_reply(problem, &reply);
-    bool is_answered =
-        problem != NULL || request->task.fill(request->task.state, &request->wait.progress, &reply);
+    bool is_answered = problem != nullptr ||
+                       request->task.fill(request->task.state, &request->wait.progress, &reply);
     if (is_answered) {
         struct http_server *server = request->held->server;
         uint64_t ticket = request->ticket;
@@ -56,7 +56,7 @@ static bool answer_late(struct held_request *request, const struct api_problem *
 
 static bool repeat(void *context)
 {
-    return answer_late(context, NULL);
+    return answer_late(context, nullptr);
 }
 
 static void refuse(void *context, const struct api_problem *problem)
@@ -92,12 +92,12 @@ void web_held_answer(struct web_held *held, const struct web_task *task,
 void web_held_continue(struct web_held *held, uint64_t ticket, bool wants_more)
 {
     struct held_request *request = LIST_FIRST(&held->requests);
-    while (request != NULL && request->ticket != ticket)
+    while (request != nullptr && request->ticket != ticket)
         request = LIST_NEXT(request, link);
     struct api_problem problem = {.status = 0};
-    if (request != NULL && !wants_more)
+    if (request != nullptr && !wants_more)
         request_free(request);
-    else if (request != NULL && !repeat(request) &&
+    else if (request != nullptr && !repeat(request) &&
              !document_queue_add(request->task.queue, &request->wait, &problem))
         refuse(request, &problem);
 }
@@ -114,9 +114,9 @@ void web_held_serve(struct web_held *held, struct http_server *server)
 
 void web_held_free(struct web_held *held)
 {
-    if (held == NULL)
+    if (held == nullptr)
         return;
-    for (struct held_request *at = LIST_FIRST(&held->requests), *next; at != NULL; at = next) {
+    for (struct held_request *at = LIST_FIRST(&held->requests), *next; at != nullptr; at = next) {
         next = LIST_NEXT(at, link);
         request_free(at);
     }

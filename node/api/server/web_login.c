@@ -43,7 +43,7 @@ static void write_answer(const struct api_route *route, struct now now, const vo
 {
     http_reply_keep_back(reply);
     struct json_writer writer = json_writer_init(reply->text);
-    struct sink sink = api_answer_begin(route, now, &writer, NULL);
+    struct sink sink = api_answer_begin(route, now, &writer, nullptr);
     sink_put(&sink, row, route->schema->row_size);
     json_end_object(&writer);
 }
@@ -260,7 +260,7 @@ static bool check_add(struct access_task *task)
     const struct waiting_login *held = (const struct waiting_login *)task;
     const char *hash = held->attempt.job.hash;
     if (hash[0] == '\0') // argon2id needs 64 MiB
-        return api_problem_set(&task->change.problem, 503, NULL,
+        return api_problem_set(&task->change.problem, 503, nullptr,
                                "Nothing was changed: out of memory.");
     return access_account_add(held->dashboard->access, &task->change, held->name.text, held->role,
                               hash);
@@ -273,7 +273,7 @@ static bool begin_add(struct waiting_login *held, const struct api_value *values
     held->name = values[0];
     api_role_from_text(values[1].text, &held->role);
     snprintf(held->attempt.job.fresh, sizeof(held->attempt.job.fresh), "%.128s", values[2].text);
-    return wrong == NULL || api_problem_set(problem, 400, "password", "password: it %s.", wrong);
+    return wrong == nullptr || api_problem_set(problem, 400, "password", "password: it %s.", wrong);
 }
 
 static void answer_add(void *context, const struct api_call *call, struct http_reply *reply)
@@ -373,7 +373,7 @@ static const struct login_route {
 
 const struct api_route *web_login_route(size_t i)
 {
-    return i < sizeof(routes) / sizeof(routes[0]) ? &routes[i].route : NULL;
+    return i < sizeof(routes) / sizeof(routes[0]) ? &routes[i].route : nullptr;
 }
 
 struct web_login *web_login_new(struct node_dashboard *dashboard, struct api_router *router)
@@ -389,7 +389,7 @@ struct web_login *web_login_new(struct node_dashboard *dashboard, struct api_rou
 
 void web_login_free(struct web_login *login)
 {
-    if (login == NULL)
+    if (login == nullptr)
         return;
     (void)net_lane_free(login->passwords, NET_LANE_FOREVER);
     free(login);

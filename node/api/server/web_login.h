@@ -13,7 +13,7 @@ api_route_list web_login_route;
 
 // Adds the routes to the router of the server.
 struct web_login *web_login_new(struct node_dashboard *dashboard, struct api_router *router);
-// Call it after freeing the server, which borrows the routes. NULL is allowed.
+// Call it after freeing the server, which borrows the routes. nullptr is allowed.
 void web_login_free(struct web_login *login);
 
 #endif

@@ -37,7 +37,7 @@ static void write_worker(struct json_writer *writer, const struct worker_view *w
     char best[64];
     struct hash256 id = sha256_once(worker->name, strlen(worker->name));
     snprintf(best, sizeof(best), "%.2f", worker->figures.best_difficulty);
-    json_begin_object(writer, NULL);
+    json_begin_object(writer, nullptr);
     json_write_hex(writer, "sessionId", id.bytes, 4);
     json_write_text(writer, "name", worker->name[0] == '\0' ? "worker" : worker->name);
     json_write_text(writer, "bestDifficulty", best);
@@ -106,7 +106,7 @@ static void write_blocks(struct json_writer *writer, const struct document_sourc
             continue;
         char address[ADDRESS_SIZE_MAX];
         bool has_address = address_encode(sources->pool->chain, &block->payout_script, address);
-        json_begin_object(writer, NULL);
+        json_begin_object(writer, nullptr);
         json_write_i64(writer, "height", block->height);
         json_write_text(writer, "minerAddress", has_address ? address : "");
         json_write_text(writer, "worker", "");
@@ -123,7 +123,7 @@ static void answer_pool(void *context, const struct api_call *call, struct http_
     const struct mint *mint = view_work(sources->view).mint;
     struct json_writer writer = begin(call, reply);
     json_write_estimate(&writer, "totalHashRate", view_forecast_hashrate(sources->view, COIN_OWN));
-    json_write_i64(&writer, "blockHeight", mint != NULL ? mint->height - 1 : tip.tip_height);
+    json_write_i64(&writer, "blockHeight", mint != nullptr ? mint->height - 1 : tip.tip_height);
     json_write_u64(&writer, "totalMiners", view_stratum_totals(sources->view).sessions_authorized);
     write_blocks(&writer, sources);
     json_write_u64(&writer, "fee", 0);
@@ -136,8 +136,8 @@ static void answer_network(void *context, const struct api_call *call, struct ht
     const struct chain_params *chain = sources->pool->chain;
     const struct block_template *work = view_work(sources->view).templates[COIN_OWN];
     struct u256 target;
-    if (work == NULL || !target_expand(work->bits, &target)) {
-        http_reply_fail(reply, 503, NULL,
+    if (work == nullptr || !target_expand(work->bits, &target)) {
+        http_reply_fail(reply, 503, nullptr,
                         "The full node has not supplied work yet. Try again later.");
         return;
     }

@@ -19,7 +19,7 @@ enum restore_step { STEP_BEGIN, STEP_ADD, STEP_CHECK, STEP_COMMIT };
 // A step on the lane, which owns the upload meanwhile.
 struct restore_job {
     enum restore_step step;
-    struct backup_upload *upload; // NULL after a failure
+    struct backup_upload *upload; // nullptr after a failure
     uint64_t ticket;              // of the request that waits; the check has none
     uint64_t bytes;               // of the file, or of the piece
     uint8_t *piece;
@@ -38,7 +38,7 @@ struct web_restore {
     struct web_restore_options options;
     struct net_lane *lane;
     struct net_timer *idle;
-    struct backup_upload *upload; // NULL if there is none, or a job has it
+    struct backup_upload *upload; // nullptr if there is none, or a job has it
     bool has_job;
     enum restore_step step; // of the latest job
     uint64_t bytes;
@@ -118,7 +118,7 @@ static void run_job(void *data, struct net_call *)
     if (is_good)
         return;
     backup_upload_free(job->upload);
-    job->upload = NULL;
+    job->upload = nullptr;
 }
 
 static void free_job(void *data)
@@ -143,9 +143,9 @@ static void drop_upload(struct web_restore *restore)
 {
     const struct net_task task = {
         .run = run_removal, .free_data = free_upload, .data = restore->upload};
-    if (restore->upload != NULL && !net_lane_submit(restore->lane, &task))
+    if (restore->upload != nullptr && !net_lane_submit(restore->lane, &task))
         backup_upload_free(restore->upload);
-    restore->upload = NULL;
+    restore->upload = nullptr;
     restore->step = STEP_BEGIN;
     restore->problem.status = 0;
     restore->answer = (struct restore_answer){.piece_max = HTTP_UPLOAD_PIECE_MAX};
@@ -166,7 +166,7 @@ static void write_reply(const struct web_restore *restore, struct http_reply *re
     memcpy(reply->upload_key, row.upload, sizeof(reply->upload_key));
     struct json_writer writer = json_writer_init(reply->text);
     struct sink sink =
-        api_answer_begin(&web_restore_route, net_loop_now(restore->options.loop), &writer, NULL);
+        api_answer_begin(&web_restore_route, net_loop_now(restore->options.loop), &writer, nullptr);
     SINK_PUT(&sink, &row);
     json_end_object(&writer);
 }
@@ -192,10 +192,10 @@ static void on_done(void *context, void *data)
     struct restore_job *job = data;
     restore->has_job = false;
     restore->upload = job->upload;
-    job->upload = NULL;
+    job->upload = nullptr;
     wait_for_client(restore);
-    if (restore->upload == NULL)
-        api_problem_set(&restore->problem, job->step == STEP_BEGIN ? 413 : 400, NULL,
+    if (restore->upload == nullptr)
+        api_problem_set(&restore->problem, job->step == STEP_BEGIN ? 413 : 400, nullptr,
                         "Nothing was changed: %s.", job->error.text);
     if (job->step == STEP_ADD)
         restore->answer.received += job->bytes;
@@ -203,7 +203,7 @@ static void on_done(void *context, void *data)
         restore->answer.note = job->note;
     else
         answer_later(restore, job->ticket);
-    if (job->step == STEP_COMMIT && restore->upload != NULL)
+    if (job->step == STEP_COMMIT && restore->upload != nullptr)
         restore->options.restart(restore->options.context);
     free_job(job);
 }
@@ -216,19 +216,19 @@ static void submit(struct web_restore *restore, const struct restore_job *wanted
     const struct net_task task = {
         .run = run_job, .done = on_done, .free_data = free_job, .context = restore, .data = job};
     job->upload = restore->upload;
-    restore->upload = NULL;
+    restore->upload = nullptr;
     restore->step = job->step;
     restore->has_job = net_lane_submit(restore->lane, &task);
     if (!restore->has_job) {
         free_job(job);
-        api_problem_set(&restore->problem, 503, NULL, "The node is busy. Try again later.");
+        api_problem_set(&restore->problem, 503, nullptr, "The node is busy. Try again later.");
     }
     reply->is_held = restore->has_job && wanted->step != STEP_CHECK;
     if (!reply->is_held)
         write_reply(restore, reply);
 }
 
-// NULL with the reason if the proxy of the call is not valid.
+// nullptr with the reason if the proxy of the call is not valid.
 static struct backup_upload *make_upload(const struct web_restore_options *options,
                                          const struct api_call *call, struct error *wrong)
 {
@@ -239,11 +239,11 @@ static struct backup_upload *make_upload(const struct web_restore_options *optio
     machine->argv = options->argv;
     machine->takes_all = strcmp(call->values[TAKE].text, "all") == 0;
     machine->kept = call->identity.token[0] != '\0' ? KEPT_ACCOUNTS | KEPT_AUDIT : 0;
-    machine->has_node = options->setup_address == NULL;
+    machine->has_node = options->setup_address == nullptr;
     if (!machine->has_node && strcmp(options->setup_address, machine->config.http_listen) != 0)
         (void)config_setup_set(&machine->config, "http-listen", options->setup_address, &ignored);
     const struct api_value *proxy = &call->values[PROXY];
-    struct backup_upload *upload = NULL;
+    struct backup_upload *upload = nullptr;
     if (!proxy->is_given || config_setup_set(&machine->config, "proxy", proxy->text, wrong))
         upload = backup_upload_new(machine, strcmp(call->values[IDENTITY].text, "keep") == 0);
     memory_free_secret(machine, sizeof(*machine));
@@ -275,11 +275,11 @@ static void begin(struct web_restore *restore, const struct api_call *call,
         return;
     }
     if (restore->has_job || is_committed(restore)) {
-        http_reply_fail(reply, 409, NULL, "Another restore is in progress. Try again later.");
+        http_reply_fail(reply, 409, nullptr, "Another restore is in progress. Try again later.");
         return;
     }
     struct backup_upload *upload = make_upload(&restore->options, call, &detail);
-    if (upload == NULL) {
+    if (upload == nullptr) {
         error_prefix(&detail, "Nothing was changed: the address of the proxy ");
         http_reply_fail(reply, 400, "proxy", detail.text);
         return;
@@ -303,7 +303,8 @@ static void add(struct web_restore *restore, const struct api_call *call, struct
     if (request->body_size == 0 || call->values[OFFSET].number != received)
         write_reply(restore, reply);
     else if (request->body_size > restore->bytes - received)
-        http_reply_fail(reply, 413, NULL, "The body ends behind the announced size of the file.");
+        http_reply_fail(reply, 413, nullptr,
+                        "The body ends behind the announced size of the file.");
     else
         submit(restore,
                &(struct restore_job){.step = STEP_ADD,
@@ -319,9 +320,9 @@ static void commit(struct web_restore *restore, const struct api_call *call,
                    struct http_reply *reply)
 {
     const char *refusal = restore->options.refusal(restore->options.context);
-    if (refusal != NULL) {
+    if (refusal != nullptr) {
         drop_upload(restore);
-        http_reply_fail(reply, 409, NULL, refusal);
+        http_reply_fail(reply, 409, nullptr, refusal);
         return;
     }
     log_event(restore->options.log, LOG_WARN, "operate", "restoring an uploaded backup",
@@ -347,7 +348,7 @@ void web_restore_answer(void *context, const struct api_call *call, struct http_
         return;
     }
     wait_for_client(restore);
-    if (restore->upload == NULL || is_committed(restore))
+    if (restore->upload == nullptr || is_committed(restore))
         write_reply(restore, reply);
     else if (restore->answer.received < restore->bytes)
         add(restore, call, reply);
@@ -376,7 +377,7 @@ struct web_restore *web_restore_new(const struct web_restore_options *options)
 
 void web_restore_free(struct web_restore *restore)
 {
-    if (restore == NULL)
+    if (restore == nullptr)
         return;
     net_timer_free(restore->idle);
     (void)net_lane_free(restore->lane, CLOSE_MS); // a job uses only its own data

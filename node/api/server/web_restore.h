@@ -18,8 +18,8 @@ struct web_restore_options {
     const struct config *config;
     int argc; // the program's arguments
     const char *const *argv;
-    const char *setup_address; // address of the setup page; NULL if a node runs
-    // Why the program cannot restart now, as a sentence; NULL if it can.
+    const char *setup_address; // address of the setup page; nullptr if a node runs
+    // Why the program cannot restart now, as a sentence; nullptr if it can.
     const char *(*refusal)(void *context);
     // The upload is committed: ends the node or the setup, so that the program restores it.
     void (*restart)(void *context);
@@ -29,7 +29,7 @@ struct web_restore_options {
 extern const struct api_route web_restore_route;
 
 struct web_restore *web_restore_new(const struct web_restore_options *options);
-// Removes an unfinished upload. Accepts NULL.
+// Removes an unfinished upload. Accepts nullptr.
 void web_restore_free(struct web_restore *restore);
 // The context is a struct web_restore. The caller has checked that the client may restore.
 api_answer web_restore_answer;

@@ -15,7 +15,7 @@ static const struct api_route *single_route(size_t i)
     static const struct api_route *const routes[] = {&web_changes_route, &web_events_route,
                                                      &openapi_route, &web_backup_route,
                                                      &web_restore_route};
-    return i < sizeof(routes) / sizeof(routes[0]) ? routes[i] : NULL;
+    return i < sizeof(routes) / sizeof(routes[0]) ? routes[i] : nullptr;
 }
 
 const struct api_route *web_route_get(size_t i)
@@ -24,10 +24,10 @@ const struct api_route *web_route_get(size_t i)
                                              access_action_route, action_route};
     for (size_t table = 0; table < sizeof(tables) / sizeof(tables[0]); table++) {
         const struct api_route *route;
-        for (size_t row = 0; (route = tables[table](row)) != NULL; row++) {
-            if (route->path != NULL && i-- == 0)
+        for (size_t row = 0; (route = tables[table](row)) != nullptr; row++) {
+            if (route->path != nullptr && i-- == 0)
                 return route;
         }
     }
-    return NULL;
+    return nullptr;
 }

@@ -37,7 +37,7 @@ struct web_server {
     struct web_restore *restore;
     struct api_router *public_pool;
     struct web_workers workers;
-    struct http_body *openapi; // NULL before the first request
+    struct http_body *openapi; // nullptr before the first request
 };
 
 // Sets the defaults of an API reply. Browsers revalidate it each time and download it only if it
@@ -52,7 +52,7 @@ static void begin_api_reply(struct http_reply *reply)
 void web_server_answer(const struct node_dashboard *dashboard, uint64_t ticket,
                        void (*fill)(void *context, struct http_reply *reply), void *context)
 {
-    if (dashboard->server == NULL)
+    if (dashboard->server == nullptr)
         return;
     struct buffer text = buffer_init(DOCUMENT_SIZE_MAX);
     struct http_reply reply = http_reply_init(&text);
@@ -74,7 +74,7 @@ static bool check_credentials(struct web_server *web, struct api_call *call,
         .changes_something = changes_something,
         .csrf = request->fields[HTTP_CSRF],
     };
-    if (web->dashboard->access == NULL)
+    if (web->dashboard->access == nullptr)
         return true;
     switch (access_check(web->dashboard->access, &credentials, call->now, &call->identity,
                          &reply->retry_after_s)) {
@@ -82,7 +82,7 @@ static bool check_credentials(struct web_server *web, struct api_call *call,
         reply->is_signed_in = call->identity.role != API_PUBLIC;
         return true;
     case ACCESS_LIMITED:
-        return http_reply_fail(reply, 429, NULL,
+        return http_reply_fail(reply, 429, nullptr,
                                "Too many wrong attempts from this address. Try again later.");
     case ACCESS_WRONG:
         break;
@@ -92,7 +92,7 @@ static bool check_credentials(struct web_server *web, struct api_call *call,
     if (credentials.authorization[0] == '\0' && (!changes_something || call->route->is_open))
         return true;
     return http_reply_fail(
-        reply, 401, NULL,
+        reply, 401, nullptr,
         "The token or session is unknown, expired or revoked, or the header X-Shoal-Csrf of "
         "the session is missing. Sign in again, or use another token.");
 }
@@ -125,7 +125,7 @@ static void answer_api(struct web_server *web, const struct http_request *reques
 static void answer_openapi(void *context, const struct api_call *, struct http_reply *reply)
 {
     struct web_server *web = context;
-    if (web->openapi == NULL) {
+    if (web->openapi == nullptr) {
         openapi_write(web_route_get, reply->text);
         web->openapi = http_body_new(reply->text->data, reply->text->size);
         buffer_reset(reply->text);
@@ -140,7 +140,7 @@ static void answer_ready(const struct node_dashboard *dashboard, struct http_rep
     if (!readiness.is_ready) {
         reply->status = 503;
         write_format(reply->text, "not ready: %s\n", readiness.reason);
-    } else if (readiness.reason != NULL) {
+    } else if (readiness.reason != nullptr) {
         write_format(reply->text, "ready: miners work for another pool: %s\n", readiness.reason);
     } else {
         write_text(reply->text, "ready: miners are served\n");
@@ -148,7 +148,7 @@ static void answer_ready(const struct node_dashboard *dashboard, struct http_rep
 }
 
 struct health {
-    const char *reason; // NULL: the check passes
+    const char *reason; // nullptr: the check passes
     size_t count;
     const char *codes[PROBLEM_KINDS_COUNT * COINS_COUNT];
 };
@@ -160,7 +160,7 @@ static void see_problem(void *context, const struct view_problem *problem)
     const struct problem_kind_row *row = view_problem_row(problem->kind);
     if (row->health != HEALTH_OMITS)
         health->codes[health->count++] = view_problem_code(problem->kind, problem->coin);
-    if (problem->fails_health && health->reason == NULL)
+    if (problem->fails_health && health->reason == nullptr)
         health->reason = row->title;
 }
 
@@ -170,19 +170,19 @@ static void answer_health(const struct node_dashboard *dashboard, struct http_re
     struct health health = {};
     document_each_problem(dashboard->sources, see_problem, &health);
     const char *reason = readiness.is_ready ? health.reason : readiness.reason;
-    reply->status = reason == NULL ? 200 : 503;
+    reply->status = reason == nullptr ? 200 : 503;
     reply->content_type = "application/json";
     struct json_writer writer = json_begin_document(reply->text);
-    json_write_text(&writer, "status", reason == NULL ? "ok" : "failing");
+    json_write_text(&writer, "status", reason == nullptr ? "ok" : "failing");
     json_write_bool(&writer, "is_live", true);
     json_write_bool(&writer, "is_ready", readiness.is_ready);
     json_begin_array(&writer, "reasons");
-    if (reason != NULL)
-        json_write_text(&writer, NULL, reason);
+    if (reason != nullptr)
+        json_write_text(&writer, nullptr, reason);
     json_end_array(&writer);
     json_begin_array(&writer, "problems");
     for (size_t i = 0; i < health.count; i++)
-        json_write_text(&writer, NULL, health.codes[i]);
+        json_write_text(&writer, nullptr, health.codes[i]);
     json_end_array(&writer);
     json_end_object(&writer);
 }
@@ -233,7 +233,7 @@ static void answer_page(struct web_server *web, const struct http_request *reque
         answer_metrics(web, request, reply);
     else
         http_reply_fail(
-            reply, 404, NULL,
+            reply, 404, nullptr,
             "Nothing at this path. Available: the dashboard at /, the API under " API_PREFIX
             ", /livez, /readyz, /healthz, /metrics and /metrics/workers. A reverse proxy that "
             "serves the dashboard below a path must remove that path from requests.");
@@ -250,9 +250,9 @@ static void on_request(void *context, const struct http_request *request, struct
     if (reply->status == 404 || http_request_is_reading(request))
         return;
     http_body_unref(reply->body);
-    reply->body = NULL;
+    reply->body = nullptr;
     reply->is_gzip = false;
-    http_reply_fail(reply, 405, NULL, "Use GET or HEAD for this path.");
+    http_reply_fail(reply, 405, nullptr, "Use GET or HEAD for this path.");
     snprintf(reply->allow, sizeof(reply->allow), "GET, HEAD");
 }
 
@@ -302,7 +302,7 @@ static const char *const open_paths[] = {"/livez", "/readyz", "/healthz", "/styl
 static bool listen_at(struct web_server *web, struct error *error)
 {
     const struct config *config = web->dashboard->config;
-    bool is_secure = web->dashboard->port->identity != NULL;
+    bool is_secure = web->dashboard->port->identity != nullptr;
     struct http_server_options options = {
         .address = config->http_listen,
         .names_count = config->http_host.count,
@@ -329,7 +329,7 @@ static bool listen_at(struct web_server *web, struct error *error)
     for (size_t i = 0; i < config->http_origin.count; i++)
         options.origins[i] = config->http_origin.items[i];
     web->http = http_server_open(web->dashboard->loop, &options, error);
-    if (web->http == NULL)
+    if (web->http == nullptr)
         return config_error_name_key(config, "http-listen", error);
     char url[CONFIG_TEXT_SIZE + 16];
     snprintf(url, sizeof(url), "%s://%s/", is_secure ? "https" : "http", config->http_listen);
@@ -352,7 +352,7 @@ static void serve_restore(struct web_server *web)
 {
     struct node_dashboard *dashboard = web->dashboard;
     struct node_actions *actions = dashboard->actions;
-    if (actions == NULL) // in tests without actions
+    if (actions == nullptr) // in tests without actions
         return;
     web->restore = web_restore_new(&(struct web_restore_options){.loop = dashboard->loop,
                                                                  .log = dashboard->log,
@@ -387,7 +387,7 @@ struct web_server *web_server_new(struct node_dashboard *dashboard, struct error
     api_router_add(web->router, &web_backup_route, web_backup_answer, &web->backup);
     if (!listen_at(web, error)) {
         web_server_free(web);
-        return NULL;
+        return nullptr;
     }
     web_held_serve(web->held, web->http);
     web_events_serve(web->events, web->http);
@@ -400,10 +400,10 @@ struct web_server *web_server_new(struct node_dashboard *dashboard, struct error
 
 void web_server_free(struct web_server *web)
 {
-    if (web == NULL)
+    if (web == nullptr)
         return;
-    web->dashboard->events = NULL;
-    web->dashboard->port->http = NULL;
+    web->dashboard->events = nullptr;
+    web->dashboard->port->http = nullptr;
     web_backup_end(&web->backup);
     web_restore_free(web->restore);
     http_server_close(web->http);

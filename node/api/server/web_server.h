@@ -3,7 +3,7 @@
 // for monitoring. It connects node/io/http/server.h with node/api and authenticates requests with
 // dashboard->access.
 //
-// Created by dashboard.c if http-listen is set; otherwise dashboard->server is NULL.
+// Created by dashboard.c if http-listen is set; otherwise dashboard->server is nullptr.
 #ifndef SHOAL_NODE_API_SERVER_WEB_SERVER_H
 #define SHOAL_NODE_API_SERVER_WEB_SERVER_H
 
@@ -15,9 +15,9 @@
 struct node_dashboard;
 struct web_server;
 
-// NULL with an error.
+// nullptr with an error.
 struct web_server *web_server_new(struct node_dashboard *dashboard, struct error *error);
-void web_server_free(struct web_server *web); // NULL is allowed
+void web_server_free(struct web_server *web); // nullptr is allowed
 
 // For further routes. Add them before the loop runs.
 struct api_router *web_server_router(struct web_server *web);

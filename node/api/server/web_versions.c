@@ -50,9 +50,9 @@ static struct web_version *forget(struct web_versions *versions, struct web_vers
 
 void web_versions_free(struct web_versions *versions)
 {
-    if (versions == NULL)
+    if (versions == nullptr)
         return;
-    for (struct web_version *at = TAILQ_FIRST(&versions->all); at != NULL;)
+    for (struct web_version *at = TAILQ_FIRST(&versions->all); at != nullptr;)
         at = forget(versions, at);
     free(versions);
 }
@@ -60,7 +60,7 @@ void web_versions_free(struct web_versions *versions)
 static struct web_version *find(const struct web_versions *versions, const char *name)
 {
     struct web_version *at = TAILQ_FIRST(&versions->all);
-    while (at != NULL && strcmp(at->name, name) != 0)
+    while (at != nullptr && strcmp(at->name, name) != 0)
         at = TAILQ_NEXT(at, link);
     return at;
 }
@@ -77,7 +77,7 @@ static void write_name(const struct document_call *call, struct http_reply *repl
 {
     uint8_t hash[crypto_generichash_BYTES_MIN];
     crypto_generichash_state state;
-    crypto_generichash_init(&state, NULL, 0, sizeof(hash));
+    crypto_generichash_init(&state, nullptr, 0, sizeof(hash));
     hash_text(&state, reply->body->etag);
     hash_text(&state, api_role_text(call->role));
     for (size_t i = 0; i < call->document->route.parameters_count; i++) {
@@ -98,11 +98,12 @@ void web_versions_add(struct web_versions *versions, const struct document_call 
 {
     const struct document *document = call->document;
     // An answer that is never cached may depend on more than the role and the parameters.
-    if (document->life_ms == 0 || document->write_csv != NULL || reply->body->size > BODY_SIZE_MAX)
+    if (document->life_ms == 0 || document->write_csv != nullptr ||
+        reply->body->size > BODY_SIZE_MAX)
         return;
     write_name(call, reply);
     struct web_version *version = find(versions, reply->version);
-    if (version != NULL) {
+    if (version != nullptr) {
         TAILQ_REMOVE(&versions->all, version, link);
     } else {
         version = memory_new(1, sizeof(*version) + values_size(document));
@@ -127,7 +128,7 @@ bool web_versions_find(const struct web_versions *versions, const char *name, en
                        struct document_call *call)
 {
     const struct web_version *version = find(versions, name);
-    if (version == NULL || version->role != role)
+    if (version == nullptr || version->role != role)
         return false;
     document_call_init(call, version->document, role);
     memcpy(call->values, version->values, values_size(version->document));
@@ -146,7 +147,7 @@ static void write_patch(struct web_version *version, const struct http_reply *re
     memcpy(patch->version, reply->version, sizeof(patch->version));
     buffer_clear(&patch->text);
     patch->text = buffer_init(DOCUMENT_SIZE_MAX);
-    if (before != NULL && after != NULL)
+    if (before != nullptr && after != nullptr)
         patch->has_words = json_patch_write(&patch->text, json_root(before), json_root(after));
     json_free(before);
     json_free(after);
@@ -156,13 +157,13 @@ const struct web_patch *web_versions_patch(struct web_versions *versions, const 
                                            const struct http_reply *reply, bool *is_new)
 {
     struct web_version *version = find(versions, name);
-    if (version == NULL || reply->version[0] == '\0')
-        return NULL;
+    if (version == nullptr || reply->version[0] == '\0')
+        return nullptr;
     if (strcmp(version->patch.version, reply->version) != 0) {
         versions->bytes -= version->patch.text.size;
         write_patch(version, reply);
         versions->bytes += version->patch.text.size;
         *is_new = true;
     }
-    return version->patch.text.size > 0 ? &version->patch : NULL;
+    return version->patch.text.size > 0 ? &version->patch : nullptr;
 }

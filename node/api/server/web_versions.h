@@ -23,7 +23,7 @@ struct web_patch {
     struct buffer text;
     bool has_words; // see json_patch_write
 };
-// The patch from a version to the reply, valid until the next call; NULL if there is none. All
+// The patch from a version to the reply, valid until the next call; nullptr if there is none. All
 // clients with that version share it. Sets *is_new only if it had to compare the documents.
 const struct web_patch *web_versions_patch(struct web_versions *versions, const char *name,
                                            const struct http_reply *reply, bool *is_new);

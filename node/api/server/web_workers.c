@@ -19,13 +19,13 @@ static struct web_scrape *find_scrape(struct web_workers *workers, uint64_t tick
         if (workers->scrapes[i].ticket == ticket)
             return &workers->scrapes[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 void web_workers_answer(struct web_workers *workers, uint64_t ticket, struct http_reply *reply)
 {
     struct now now = view_now(workers->sources->view);
-    if (workers->first == NULL || mono_is_due(workers->first_until, now)) {
+    if (workers->first == nullptr || mono_is_due(workers->first_until, now)) {
         http_body_unref(workers->first);
         workers->after_first = (struct metrics_place){.metric = 0};
         workers->first = make_part(workers, &workers->after_first);
@@ -33,8 +33,8 @@ void web_workers_answer(struct web_workers *workers, uint64_t ticket, struct htt
     }
     if (!workers->after_first.is_done) {
         struct web_scrape *scrape = find_scrape(workers, 0);
-        if (scrape == NULL) {
-            http_reply_fail(reply, 503, NULL,
+        if (scrape == nullptr) {
+            http_reply_fail(reply, 503, nullptr,
                             "Other clients are reading the metrics of workers. Try again later.");
             return;
         }
@@ -48,7 +48,7 @@ void web_workers_part_sent(struct web_workers *workers, struct http_server *serv
                            bool wants_more)
 {
     struct web_scrape *scrape = find_scrape(workers, ticket);
-    if (scrape == NULL)
+    if (scrape == nullptr)
         return;
     if (wants_more) {
         struct http_body *part = make_part(workers, &scrape->place);

@@ -11,7 +11,7 @@
 // Begins zeroed, except for the sources.
 struct web_workers {
     const struct document_sources *sources;
-    struct http_body *first; // NULL before the first request
+    struct http_body *first; // nullptr before the first request
     struct mono_time first_until;
     struct metrics_place after_first;
     struct web_scrape {

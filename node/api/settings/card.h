@@ -59,7 +59,7 @@ bool settings_daemon_edit_other_coin(struct settings_change *change);
 bool settings_daemon_test(struct settings_change *change);
 // Reads the anchor of a new pool from the daemon that the node would use after the edits so far.
 bool settings_daemon_anchor(struct settings_change *change, struct pool *pool);
-// Removes the keys of the first or second coin's daemon, or copies them if `from` is not NULL.
+// Removes the keys of the first or second coin's daemon, or copies them if `from` is not nullptr.
 void settings_daemon_replace(struct config *setup, const struct config *from, bool is_aux);
 
 // loans.c
@@ -70,8 +70,8 @@ bool settings_loans_trust_maker(struct settings_change *change,
 const char *settings_loans_describe(const struct settings_change *change);
 
 // new_pool.c
-// Makes a pool of this chain from the members pool_name and hashrate. chain: NULL if the daemon has
-// a problem; the members are then only checked, and the result is false.
+// Makes a pool of this chain from the members pool_name and hashrate. chain: nullptr if the daemon
+// has a problem; the members are then only checked, and the result is false.
 bool settings_new_pool_make(struct settings_change *change, const struct chain_params *chain,
                             struct pool *pool);
 

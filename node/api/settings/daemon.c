@@ -23,13 +23,13 @@ static const struct config_daemons *daemons_of(const struct config *config, bool
     return is_aux ? &config->aux_daemon : &config->daemon;
 }
 
-// Returns the pool's auxiliary chain, or NULL. Before a pool is chosen, assumes the public pool of
-// the daemon's chain, or else a new pool on it.
+// Returns the pool's auxiliary chain, or nullptr. Before a pool is chosen, assumes the public pool
+// of the daemon's chain, or else a new pool on it.
 static const struct aux_chain *aux_chain_of(const struct settings_change *change)
 {
     struct pool public;
     const struct chain_params *chain = change->daemon.chain;
-    if (change->pool.chain != NULL || chain == NULL)
+    if (change->pool.chain != nullptr || chain == nullptr)
         return change->pool.aux_chain;
     return pool_built_in_find(chain->name, &public) ? public.aux_chain : aux_chain_usual(chain);
 }
@@ -39,7 +39,7 @@ static const struct chain_params *chain_of(const struct settings_change *change,
 {
     if (is_aux)
         return &aux_chain_of(change)->params;
-    return change->pool.chain != NULL ? change->pool.chain : chain_params_row(0);
+    return change->pool.chain != nullptr ? change->pool.chain : chain_params_row(0);
 }
 
 // The first daemon that the node would use after the edits so far.
@@ -69,7 +69,7 @@ void settings_daemon_login(const struct config_daemons *daemons, const struct ch
 void settings_daemon_replace(struct config *setup, const struct config *from, bool is_aux)
 {
     for (size_t i = 0; i < KEYS_COUNT; i++) {
-        if (from == NULL)
+        if (from == nullptr)
             config_setup_remove(setup, keys[is_aux][i]);
         else
             config_copy_key(setup, from, keys[is_aux][i]);
@@ -79,7 +79,7 @@ void settings_daemon_replace(struct config *setup, const struct config *from, bo
 static bool set_daemon(struct settings_change *change, bool is_aux, const char *url,
                        const char *cookie)
 {
-    settings_daemon_replace(&change->setup, NULL, is_aux);
+    settings_daemon_replace(&change->setup, nullptr, is_aux);
     return settings_set(change, "url", keys[is_aux][KEY_URL], url) &&
            (cookie[0] == '\0' || settings_set(change, "url", keys[is_aux][KEY_COOKIE], cookie));
 }
@@ -162,7 +162,7 @@ static bool edit_local(struct settings_change *change, bool is_aux)
                                "No %s answers at %.40s. Start it, or enter its URL. If the "
                                "commands in Settings installed it, paste them again.",
                                chain->daemon_product, found.url);
-    if (local_namesake(chain) != NULL)
+    if (local_namesake(chain) != nullptr)
         error_set(&caution, " If it is %s, leave it as it is.", local_namesake(chain));
     return settings_refuse(change, 400, "place",
                            "A program at %.40s refuses the login.%s If it is %s, restart it with "
@@ -181,8 +181,8 @@ bool settings_daemon_edit_local(struct settings_change *change)
 {
     struct error ignored;
     struct trial_daemon found;
-    return settings_is_locked(&change->before, NULL, keys[COIN_OWN][KEY_URL], &ignored) ||
-           settings_is_locked(&change->before, NULL, keys[COIN_OWN][KEY_COOKIE], &ignored) ||
+    return settings_is_locked(&change->before, nullptr, keys[COIN_OWN][KEY_URL], &ignored) ||
+           settings_is_locked(&change->before, nullptr, keys[COIN_OWN][KEY_COOKIE], &ignored) ||
            !find_local(change, false, &found) || set_daemon(change, false, found.url, found.cookie);
 }
 
@@ -190,7 +190,7 @@ bool settings_daemon_edit_local(struct settings_change *change)
 // may name such a daemon, but the node does not choose one that seems to be of another coin.
 bool settings_daemon_edit_other_coin(struct settings_change *change)
 {
-    struct trial_daemon found = {.chain = NULL};
+    struct trial_daemon found = {.chain = nullptr};
     if (!settings_daemon_edit_local(change))
         return false;
     const struct pool_daemon daemon = edited_daemon(change, false);
@@ -213,7 +213,7 @@ static bool has_none(const struct settings_change *change)
 static bool set_borrowing(struct settings_change *change, const char *member)
 {
     struct error sentence;
-    if (!settings_is_locked(&change->before, NULL, "borrow-templates", &sentence))
+    if (!settings_is_locked(&change->before, nullptr, "borrow-templates", &sentence))
         return settings_set(change, member, "borrow-templates", "1");
     return config_borrows(&change->before) ||
            settings_refuse(change, 409, member, "%s", sentence.text);
@@ -241,7 +241,7 @@ static bool fail_daemon(struct settings_change *change, const struct trial_daemo
     // Name no field at the first start: its page may have none for the URL, if the daemon was found
     // automatically or set by a flag.
     if (change->is_first_start)
-        return settings_fail(change, NULL, found->error.text);
+        return settings_fail(change, nullptr, found->error.text);
     return settings_refuse(change, 400, field, "%s%s",
                            found->is_of_other_chain ? "" : "The test failed: ", found->error.text);
 }
@@ -270,7 +270,7 @@ static bool test(struct settings_change *change, bool is_aux)
     const struct chain_params *chain = chain_of(change, is_aux);
     const struct pool_daemon daemon = {daemons->urls.items[0], daemons->user, daemons->password,
                                        daemons->cookie, settings_trial_proxy(change)};
-    struct trial_daemon found = {.chain = NULL};
+    struct trial_daemon found = {.chain = nullptr};
     const char *effect =
         is_aux && change->before.aux_daemon.urls.count > 0 && change->fresh.aux_required
             ? " It looks for one on this machine. While it lacks that coin, it sends away miners "
@@ -310,10 +310,10 @@ bool settings_daemon_anchor(struct settings_change *change, struct pool *pool)
     struct error error;
     const struct pool_daemon daemon = edited_daemon(change, false);
     if (daemon.url[0] == '\0')
-        return settings_refuse(change, 409, NULL,
+        return settings_refuse(change, 409, nullptr,
                                "A new pool needs a block of %s. Set up the full node first.",
                                pool->chain->daemon_product);
-    return pool_daemon_anchor(&daemon, pool, &error) || settings_fail(change, NULL, error.text);
+    return pool_daemon_anchor(&daemon, pool, &error) || settings_fail(change, nullptr, error.text);
 }
 
 // The first start shows the daemons that the node has found, and sends URL and cookie file of the
@@ -326,7 +326,7 @@ static bool edit_first(struct settings_change *change)
     if (cookie[0] != '\0')
         return trial_daemon_is_usual(change->before.data, url, cookie)
                    ? set_daemon(change, false, url, cookie)
-                   : settings_fail(change, NULL, TRIAL_DAEMON_UNUSUAL);
+                   : settings_fail(change, nullptr, TRIAL_DAEMON_UNUSUAL);
     return (url[0] == '\0' && edited_daemon(change, false).url[0] != '\0') ||
            edit_typed(change, false);
 }
@@ -373,9 +373,9 @@ static bool edit_first_aux(struct settings_change *change)
         return edit_none(change, true);
     if (url[0] == '\0')
         return true;
-    if (change->pool.chain == NULL && change->daemon.chain == NULL)
+    if (change->pool.chain == nullptr && change->daemon.chain == nullptr)
         return false; // the coin is unknown, and the first daemon or the pool has a problem
-    if (aux_chain_of(change) == NULL)
+    if (aux_chain_of(change) == nullptr)
         return settings_fail(change, "url",
                              "This pool mines one coin only: leave out the second full node.");
     if (!edit_typed(change, true))
@@ -389,8 +389,8 @@ static bool edit_aux(struct settings_change *change)
 {
     if (change->is_first_start)
         return edit_first_aux(change) && edit_meanwhile(change);
-    return change->pool.aux_chain == NULL
-               ? settings_refuse(change, 409, NULL, "This pool mines one coin only.")
+    return change->pool.aux_chain == nullptr
+               ? settings_refuse(change, 409, nullptr, "This pool mines one coin only.")
                : edit(change, true);
 }
 

@@ -8,7 +8,7 @@
 
 bool settings_needs_lender(const struct pool *pool)
 {
-    return !chain_allows_empty_blocks(pool->chain) || pool->aux_chain != NULL;
+    return !chain_allows_empty_blocks(pool->chain) || pool->aux_chain != nullptr;
 }
 
 // Sets the key to `lenders` and the nodes in the text.
@@ -95,7 +95,7 @@ static bool edit(struct settings_change *change)
 // trusted maker of the invitation.
 static bool may_leave_lenders(const struct settings_change *change)
 {
-    return change->left.chain != NULL && !hash_equal(&change->left.id, &change->pool.id) &&
+    return change->left.chain != nullptr && !hash_equal(&change->left.id, &change->pool.id) &&
            change->fresh.secret[0] == '\0' && !change->trusts_maker;
 }
 

@@ -36,17 +36,17 @@ bool settings_new_pool_make(struct settings_change *change, const struct chain_p
     double hashrate = 0;
     struct error sentence;
     struct pool_error wrong;
-    if (chain != NULL)
+    if (chain != nullptr)
         pool_defaults_new(pool, chain);
     bool has_name = set_name(change, pool);
     settings_member_plain(change, "hashrate", text);
     if (!settings_read_hashrate(text, &hashrate, &sentence))
         return settings_fail(change, "hashrate", sentence.text);
-    if (chain == NULL || !has_name)
+    if (chain == nullptr || !has_name)
         return false;
     pool->aux_chain = aux_chain_usual(chain);
-    pool->genesis_time = (uint32_t)wall_seconds(net_wall_clock(NULL));
+    pool->genesis_time = (uint32_t)wall_seconds(net_wall_clock(nullptr));
     pool->easiest_bits = pool_easiest_bits(hashrate, pool->link_spacing);
     return settings_daemon_anchor(change, pool) &&
-           (pool_finish(pool, &wrong) || settings_fail(change, NULL, wrong.cause.text));
+           (pool_finish(pool, &wrong) || settings_fail(change, nullptr, wrong.cause.text));
 }

@@ -47,12 +47,12 @@ static bool find_earlier(const struct settings_change *change, const char *text,
     return false;
 }
 
-// The coin of a new or public pool: that of the request's daemon, else the current one. NULL if
+// The coin of a new or public pool: that of the request's daemon, else the current one. nullptr if
 // that daemon has a problem.
 static const struct chain_params *choose_chain(struct settings_change *change)
 {
     char url[SETTINGS_TEXT_SIZE];
-    if (change->is_first_start && change->daemon.chain == NULL && change->problems_count == 0)
+    if (change->is_first_start && change->daemon.chain == nullptr && change->problems_count == 0)
         (void)settings_fail(change, "pool",
                             "Without a full node, choose a public pool by its name, or join with "
                             "an invitation. A new pool needs a full node.");
@@ -64,13 +64,13 @@ static const struct chain_params *choose_chain(struct settings_change *change)
     if (!has_url)
         return change->pool.chain;
     bool has_answered = settings_daemon_edit_typed(change) && settings_daemon_detect(change);
-    return has_answered ? change->daemon.chain : NULL;
+    return has_answered ? change->daemon.chain : nullptr;
 }
 
 static bool find_public(struct settings_change *change, struct pool *pool)
 {
     const struct chain_params *chain = choose_chain(change);
-    return chain != NULL &&
+    return chain != nullptr &&
            (pool_built_in_find(chain->name, pool) ||
             settings_refuse(change, 400, "pool",
                             "There is no public pool on %s. Use an invitation, or create a pool.",
@@ -109,7 +109,7 @@ static bool read_any(struct settings_change *change, struct pool_wish *wish)
     if (invitation_text_read(text_span_of(wish->text), &wish->invitation, &ignored) !=
         INVITATION_ABSENT)
         return read_invitation(change, "pool", wish);
-    if (strchr(wish->text, '=') == NULL)
+    if (strchr(wish->text, '=') == nullptr)
         return settings_fail(change, "pool",
                              "Choose a public pool, paste an invitation, or upload a pool file.");
     return settings_refuse(change, 400, "pool", "This is not a valid pool file: line %u: %s%s%s",
@@ -197,8 +197,8 @@ static bool leave_pool(struct settings_change *change, struct pool_wish *wish)
     if (!config_setup_read(path, &wish->earlier, &error))
         return settings_refuse(change, 409, "pool", "%s", error.text);
     const char *key;
-    for (size_t i = 0; (key = pool_earlier_key(i, wish->pool.chain != change->left.chain)) != NULL;
-         i++)
+    for (size_t i = 0;
+         (key = pool_earlier_key(i, wish->pool.chain != change->left.chain)) != nullptr; i++)
         config_copy_key(&change->setup, &wish->earlier, key);
     config_setup_remove(&change->setup, "leave-pool"); // from follow_store
     change->needs_restart = true;
@@ -219,7 +219,7 @@ static bool stay_in_pool(struct settings_change *change, struct pool_wish *wish)
 // does not count if the node now has a proxy, which turns it off.
 static bool had_way_in(const struct settings_change *change, const struct pool *pool)
 {
-    return settings_has_way_in(&change->before, settings_proxy_is_set(change) ? NULL : pool);
+    return settings_has_way_in(&change->before, settings_proxy_is_set(change) ? nullptr : pool);
 }
 
 // A former founder has no seed to enter, and its store may be outdated. So it waits for a member.
@@ -272,7 +272,7 @@ static bool enter_pool(struct settings_change *change, struct pool_wish *wish)
 {
     bool is_public = pool_is_built_in(&wish->pool);
     if (is_public && change->before.is_first_node && settings_is_overridden(change, "first-node"))
-        return settings_fail(change, NULL,
+        return settings_fail(change, nullptr,
                              "This node is configured as the first node of a pool, which a public "
                              "pool refuses. Remove that setting and restart the node.");
     bool cannot_search =
@@ -280,7 +280,7 @@ static bool enter_pool(struct settings_change *change, struct pool_wish *wish)
         (change->before.rendezvous == CONFIG_OFF && settings_is_overridden(change, "rendezvous"));
     if (wish->invitation.pool_size > 0 && wish->seeds.count == 0 && cannot_search &&
         !settings_has_way_in(&change->before, &wish->pool))
-        return settings_fail(change, NULL,
+        return settings_fail(change, nullptr,
                              "This node could not find the others: the invitation has no seed, and "
                              "this node may not search for them. Ask for the invitation of a "
                              "reachable node.");
@@ -298,7 +298,7 @@ static bool edit_pool(struct settings_change *change, struct pool_wish *wish)
 {
     if (!change->is_first_start)
         change->left = change->pool;
-    if (change->is_first_start && change->pool.chain != NULL)
+    if (change->is_first_start && change->pool.chain != nullptr)
         return complete_pool(change, wish);
     bool has_pool = read_pool(change, wish), has_seeds = read_seeds(change, wish);
     if (!has_pool || !has_seeds)
@@ -321,8 +321,8 @@ static bool test_keys(struct settings_change *change)
 {
     struct error sentence;
     const struct config *fresh = &change->fresh;
-    if (change->pool.aux_chain == NULL && fresh->aux_daemon.urls.count > 0) {
-        (void)settings_is_locked(fresh, NULL, "aux-daemon", &sentence);
+    if (change->pool.aux_chain == nullptr && fresh->aux_daemon.urls.count > 0) {
+        (void)settings_is_locked(fresh, nullptr, "aux-daemon", &sentence);
         return settings_refuse(change, 409, "pool", "This pool mines one coin only. %.450s",
                                sentence.text);
     }
@@ -336,7 +336,7 @@ static bool keep_left(struct settings_change *change, const struct pool *pool)
     struct error error;
     struct config *left = memory_new(1, sizeof(*left));
     bool is_read = config_setup_read(change->path, left, &error) ||
-                   settings_refuse(change, 409, NULL, "%s", error.text);
+                   settings_refuse(change, 409, nullptr, "%s", error.text);
     write_value(pool, value);
     (void)config_setup_set(left, "pool", value, &error);
     // After a loss of the settings, an earlier copy may be the last one with the secret.
@@ -355,7 +355,7 @@ static bool test_first(struct settings_change *change)
     struct error error;
     if (leaves_store(change, &change->pool) &&
         !pool_earlier_check_change(fresh, &change->stored, &change->pool, &error))
-        return settings_fail(change, NULL, error.text);
+        return settings_fail(change, nullptr, error.text);
     if (!test_keys(change) || !settings_daemon_test(change))
         return false;
     if (fresh->is_first_node && config_borrows(fresh) && fresh->daemon.urls.count == 0)

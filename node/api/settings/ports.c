@@ -73,14 +73,14 @@ void settings_ports_replace(struct config *config, enum settings_port which, uin
         *(which == SETTINGS_PORT_PEER ? &config->peer_listen : &config->stratum_listen) = addresses;
 }
 
-// If another key has this port, returns whom it serves, such as "miners"; else NULL.
+// If another key has this port, returns whom it serves, such as "miners"; else nullptr.
 static const char *other_user(const struct config *config, enum settings_port which, uint16_t port)
 {
     for (enum settings_port other = 0; other < SETTINGS_PORTS_COUNT; other++) {
         if (other != which && settings_ports_get(config, other) == port)
             return ports[other].user;
     }
-    return NULL;
+    return nullptr;
 }
 
 // Browsers refuse the ports of other protocols: the "bad ports" of the Fetch Standard.
@@ -119,7 +119,7 @@ uint16_t settings_ports_find_free(const struct config *config, enum settings_por
     uint32_t first = settings_ports_get(config, which);
     for (uint32_t port = first; first != 0 && port <= first + SEARCHED_MAX && port <= UINT16_MAX;
          port++) {
-        if (other_user(config, which, (uint16_t)port) == NULL &&
+        if (other_user(config, which, (uint16_t)port) == nullptr &&
             is_free(config, which, (uint16_t)port, &ignored))
             return (uint16_t)port;
     }
@@ -138,7 +138,7 @@ static bool read_port(struct settings_change *change, enum settings_port which,
     if (settings_is_overridden(change, key))
         return true;
     const char *digits = text + (text[0] == ':');
-    unsigned long port = strtoul(digits, NULL, 10);
+    unsigned long port = strtoul(digits, nullptr, 10);
     if (digits[strspn(digits, "0123456789")] != '\0' || port == 0 || port > UINT16_MAX)
         return settings_fail(change, member, "Enter a port from 1 to 65535.");
     if (settings_ports_get(wanted, which) == 0)
@@ -165,7 +165,7 @@ static bool check_port(struct settings_change *change, enum settings_port which,
     if (port == 0 || is_own(change, which, port) ||
         (which == SETTINGS_PORT_PEER && settings_proxy_is_set(change)))
         return true;
-    if (other != NULL)
+    if (other != nullptr)
         error_set(&error, "Port %u is the port for %s", (unsigned)port, other);
     else if (is_free(wanted, which, port, &error))
         return true;

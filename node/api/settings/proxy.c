@@ -27,7 +27,7 @@ static bool set_proxy(struct settings_change *change, const char *text)
 {
     struct error sentence;
     if (change->before.proxy[0] == '\0' &&
-        settings_is_locked(&change->before, NULL, "proxy", &sentence))
+        settings_is_locked(&change->before, nullptr, "proxy", &sentence))
         return settings_refuse(change, 409, "proxy", "%s", sentence.text);
     return settings_set(change, "proxy", "proxy", text);
 }
@@ -99,7 +99,7 @@ static bool test_identity(struct settings_change *change)
     struct error error;
     char path[CONFIG_PATH_SIZE];
     snprintf(path, sizeof(path), "%s/" IDENTITY_PROXY_FILE_NAME, change->running.data);
-    enum identity_file state = identity_file_read(path, NULL, 0, &identity, &error);
+    enum identity_file state = identity_file_read(path, nullptr, 0, &identity, &error);
     identity_clear(&identity);
     return state != IDENTITY_FILE_FAILED ||
            settings_refuse(change, 409, "proxy", "Nothing was changed: %s", error.text);

@@ -37,7 +37,7 @@ static void describe(struct settings_change *change, const struct trial_seeds *t
 bool settings_has_way_in(const struct config *config, const struct pool *pool)
 {
     return config->is_first_node || config->seed.count > 0 ||
-           (pool != NULL && swarm_wants_rendezvous(config, pool));
+           (pool != nullptr && swarm_wants_rendezvous(config, pool));
 }
 
 bool settings_is_first_node(const struct settings_change *change)
@@ -64,7 +64,7 @@ bool settings_seeds_test(struct settings_change *change, bool must_answer)
                                 .is_first_start = change->is_first_start,
                                 .data = change->running.data,
                                 .seeds = &fresh->seed};
-    bool stays_first = change->left.chain == NULL && settings_is_first_node(change);
+    bool stays_first = change->left.chain == nullptr && settings_is_first_node(change);
     bool has_way_in = stays_first || settings_has_way_in(fresh, &change->pool);
     if (fresh->proxy[0] != '\0' && !has_way_in)
         return settings_seeds_fail_behind_proxy(change);
@@ -96,7 +96,7 @@ void settings_seeds_add_invited(struct config_list *seeds, const struct invitati
 static bool fail_fixed_secret(struct settings_change *change, const char *member)
 {
     struct error lock;
-    (void)settings_is_locked(&change->before, NULL, "secret", &lock);
+    (void)settings_is_locked(&change->before, nullptr, "secret", &lock);
     return settings_refuse(change, 400, member,
                            "This node is configured with another secret than that of the "
                            "invitation. %s",
@@ -173,7 +173,7 @@ static bool replace_secret(struct settings_change *change)
                                "The invitation in the setting pool fixes this node's secret. Put "
                                "the path of the pool file there, and try again without a restart. "
                                "\"shoal backup DIR\" saves that file as DIR/pool.");
-    if (settings_is_locked(before, NULL, "secret", &lock))
+    if (settings_is_locked(before, nullptr, "secret", &lock))
         return settings_refuse(
             change, 409, "new_secret", "%s %s", lock.text,
             before->given[row] == CONFIG_LAYER_FILE

@@ -25,53 +25,53 @@ static const struct {
     const char *belonging[BELONG_MAX];
 } keys[] = {
     {"daemon", {"daemon-user", "daemon-password"}},
-    {"daemon-cookie", {NULL}},
+    {"daemon-cookie", {nullptr}},
     {"aux-daemon", {"aux-daemon-user", "aux-daemon-password"}},
-    {"aux-daemon-cookie", {NULL}},
-    {"borrow-templates", {NULL}},
-    {"lender", {NULL}},
-    {"lend-templates", {NULL}},
-    {"proxy", {NULL}},
+    {"aux-daemon-cookie", {nullptr}},
+    {"borrow-templates", {nullptr}},
+    {"lender", {nullptr}},
+    {"lend-templates", {nullptr}},
+    {"proxy", {nullptr}},
     {"pool", {"seed", "secret", "first-node"}},
-    {"seed", {NULL}},
-    {"secret", {NULL}},
-    {"rendezvous", {NULL}},
-    {"first-node", {NULL}},
-    {"stratum-listen", {NULL}},
-    {"peer-listen", {NULL}},
-    {"http-listen", {NULL}},
-    {"peer-public", {NULL}},
-    {"upnp", {NULL}},
-    {"stratum-public", {NULL}},
-    {"stratum-device-override", {NULL}},
+    {"seed", {nullptr}},
+    {"secret", {nullptr}},
+    {"rendezvous", {nullptr}},
+    {"first-node", {nullptr}},
+    {"stratum-listen", {nullptr}},
+    {"peer-listen", {nullptr}},
+    {"http-listen", {nullptr}},
+    {"peer-public", {nullptr}},
+    {"upnp", {nullptr}},
+    {"stratum-public", {nullptr}},
+    {"stratum-device-override", {nullptr}},
     {"upstream-url", {"upstream-password"}},
-    {"upstream-user", {NULL}},
-    {"upstream-password", {NULL}},
-    {"upstream-share", {NULL}},
-    {"power-price", {NULL}},
-    {"coin-price", {NULL}},
-    {"aux-coin-price", {NULL}},
-    {"currency", {NULL}},
-    {"devices", {NULL}},
-    {"temperature-limit", {NULL}},
-    {"http-host", {NULL}},
-    {"stratum-address", {NULL}},
+    {"upstream-user", {nullptr}},
+    {"upstream-password", {nullptr}},
+    {"upstream-share", {nullptr}},
+    {"power-price", {nullptr}},
+    {"coin-price", {nullptr}},
+    {"aux-coin-price", {nullptr}},
+    {"currency", {nullptr}},
+    {"devices", {nullptr}},
+    {"temperature-limit", {nullptr}},
+    {"http-host", {nullptr}},
+    {"stratum-address", {nullptr}},
 };
 
 const char *settings_key(size_t i)
 {
-    return i < sizeof(keys) / sizeof(keys[0]) ? keys[i].key : NULL;
+    return i < sizeof(keys) / sizeof(keys[0]) ? keys[i].key : nullptr;
 }
 
 static size_t find_key(const char *key)
 {
     size_t i = 0;
-    while (settings_key(i) != NULL && strcmp(settings_key(i), key) != 0)
+    while (settings_key(i) != nullptr && strcmp(settings_key(i), key) != 0)
         i++;
     return i;
 }
 
-// running: the node's pool, if the row is `pool`; else NULL.
+// running: the node's pool, if the row is `pool`; else nullptr.
 static bool is_overridden(const struct config *config, const struct config_row *row,
                           const struct pool *running, struct error *sentence)
 {
@@ -88,7 +88,7 @@ static bool is_overridden(const struct config *config, const struct config_row *
         error_set(sentence, "The node was started with the %s%s. ",
                   layer == CONFIG_LAYER_FLAG ? "flag --" : "environment variable ",
                   layer == CONFIG_LAYER_FLAG ? name : variable);
-    if (running != NULL) {
+    if (running != nullptr) {
         error_append(sentence, "To change the pool, set the new one there, ");
         pool_earlier_advise(config, &running->id, sentence);
     } else if (is_invited) {
@@ -108,13 +108,14 @@ bool settings_is_locked(const struct config *config, const struct pool *running,
 {
     size_t at = find_key(key);
     if (strcmp(key, "pool") != 0)
-        running = NULL;
+        running = nullptr;
     error_set(sentence, "A browser cannot set %s.", key);
-    if (settings_key(at) == NULL || is_overridden(config, config_row_find(key), running, sentence))
+    if (settings_key(at) == nullptr ||
+        is_overridden(config, config_row_find(key), running, sentence))
         return true;
-    for (size_t i = 0; i < BELONG_MAX && keys[at].belonging[i] != NULL; i++) {
+    for (size_t i = 0; i < BELONG_MAX && keys[at].belonging[i] != nullptr; i++) {
         const struct config_row *row = config_row_find(keys[at].belonging[i]);
-        if (!config_row_is_empty(row, config) && is_overridden(config, row, NULL, sentence))
+        if (!config_row_is_empty(row, config) && is_overridden(config, row, nullptr, sentence))
             return true;
     }
     return false;
@@ -164,7 +165,7 @@ bool settings_refuse(struct settings_change *change, int status, const char *mem
 {
     assert(change->problems_count < SETTINGS_PROBLEMS_MAX);
     struct settings_problem *added = &change->problems[change->problems_count++];
-    added->card = change->card == NULL ? "" : change->card->name;
+    added->card = change->card == nullptr ? "" : change->card->name;
     added->problem = (struct api_problem){.status = status, .parameter = member};
     va_list arguments;
     va_start(arguments, format);
@@ -225,7 +226,7 @@ bool settings_read_certificate(struct settings_change *change)
 {
     certificate_files_read(&change->certificate, &change->running);
     return !error_is_set(&change->certificate.error) ||
-           settings_refuse(change, 409, NULL, "%s", change->certificate.error.text);
+           settings_refuse(change, 409, nullptr, "%s", change->certificate.error.text);
 }
 
 static bool prepare(struct settings_change *change, const char *path, const struct config *setup)
@@ -235,7 +236,8 @@ static bool prepare(struct settings_change *change, const char *path, const stru
     config_setup_write(setup, change->running.data, &text);
     bool is_written = !text.failed && private_file_prepare(path, text.data, text.size, &error);
     secret_clear(&text);
-    return is_written || settings_refuse(change, 503, NULL, "Nothing was changed: %s", error.text);
+    return is_written ||
+           settings_refuse(change, 503, nullptr, "Nothing was changed: %s", error.text);
 }
 
 bool settings_write(struct settings_change *change, const char *path, const struct config *setup)
@@ -243,7 +245,7 @@ bool settings_write(struct settings_change *change, const char *path, const stru
     struct error error;
     return prepare(change, path, setup) &&
            (private_file_commit(path, &error) ||
-            settings_refuse(change, 503, NULL, "Nothing was changed: %s", error.text));
+            settings_refuse(change, 503, nullptr, "Nothing was changed: %s", error.text));
 }
 
 bool settings_rewrite(const char *data, void (*edit)(void *context, struct config *setup),
@@ -262,7 +264,8 @@ bool settings_rewrite(const char *data, void (*edit)(void *context, struct confi
     }
     secret_clear(&text);
     memory_free_secret(setup, sizeof(*setup));
-    return is_good && (call == NULL || net_call_commit(call)) && private_file_commit(path, error);
+    return is_good && (call == nullptr || net_call_commit(call)) &&
+           private_file_commit(path, error);
 }
 
 // Reads CONFIG_SETUP_FILE. If the file has lost its proxy, restores it from the saved copy, so that
@@ -280,7 +283,7 @@ static bool read_files(struct settings_change *change)
     struct error error;
     struct stat status;
     if (stat(change->running.config_file, &status) == 0 && S_ISFIFO(status.st_mode))
-        return settings_refuse(change, 409, NULL,
+        return settings_refuse(change, 409, nullptr,
                                "The configuration file is a pipe, which can be read only once. "
                                "Start the node with a regular file.");
     // The first start lacks required keys.
@@ -289,7 +292,7 @@ static bool read_files(struct settings_change *change)
                        : config_read_with_setup(change->argc, change->argv, change->path,
                                                 &change->before, &error);
     return (is_read && read_setup(change, &change->setup, &error)) ||
-           settings_refuse(change, 409, NULL,
+           settings_refuse(change, 409, nullptr,
                            "The configuration has an error; correct it first: %s", error.text);
 }
 
@@ -298,7 +301,7 @@ static bool read_files(struct settings_change *change)
 static bool check_proxy(struct settings_change *change)
 {
     return change->is_first_start || strcmp(change->before.proxy, change->running.proxy) == 0 ||
-           settings_refuse(change, 409, NULL,
+           settings_refuse(change, 409, nullptr,
                            "Nothing was changed: proxy has another value in the configuration than "
                            "in the running node. Restart the node first.");
 }
@@ -321,9 +324,9 @@ const char *settings_trial_proxy(const struct settings_change *change)
 
 bool settings_has_changes(const struct settings_change *change)
 {
-    const char *different = NULL;
+    const char *different = nullptr;
     config_compare(&change->before, &change->fresh, note_difference, &different);
-    return different != NULL;
+    return different != nullptr;
 }
 
 // Reads the new file back into `fresh`, and checks that no value has changed. The file has no
@@ -332,16 +335,16 @@ static bool read_again(struct settings_change *change)
 {
     char path[CONFIG_PATH_SIZE + 8];
     struct error error;
-    const char *different = NULL;
+    const char *different = nullptr;
     snprintf(path, sizeof(path), "%s.new", change->path);
     bool is_read = config_setup_read(path, &change->fresh, &error);
     if (is_read)
         config_compare(&change->setup, &change->fresh, note_difference, &different);
-    if (!is_read || different != NULL)
-        return settings_fail(change, NULL,
+    if (!is_read || different != nullptr)
+        return settings_fail(change, nullptr,
                              "A value cannot be saved: it has a quote before \" #\" or \" ;\".");
     return config_read_with_setup(change->argc, change->argv, path, &change->fresh, &error) ||
-           settings_fail(change, NULL, error.text);
+           settings_fail(change, nullptr, error.text);
 }
 
 bool settings_change_edit(struct settings_change *change)
@@ -353,7 +356,7 @@ bool settings_change_edit(struct settings_change *change)
         change->card = change->cards[i];
         (void)change->card->edit(change);
     }
-    change->card = NULL;
+    change->card = nullptr;
     return change->problems_count == 0;
 }
 
@@ -361,10 +364,10 @@ static bool test_cards(struct settings_change *change)
 {
     for (size_t i = 0; i < change->cards_count; i++) {
         change->card = change->cards[i];
-        if (change->card->test != NULL)
+        if (change->card->test != nullptr)
             (void)change->card->test(change);
     }
-    change->card = NULL;
+    change->card = nullptr;
     return change->problems_count == 0;
 }
 
@@ -387,7 +390,7 @@ static bool keep_way_back(struct settings_change *change)
     snprintf(path, sizeof(path), "%s/" CONFIG_SETUP_BEFORE, change->running.data);
     bool is_kept = read_setup(change, old, &error)
                        ? settings_write(change, path, old)
-                       : settings_refuse(change, 409, NULL, "%s", error.text);
+                       : settings_refuse(change, 409, nullptr, "%s", error.text);
     memory_free_secret(old, sizeof(*old));
     return is_kept;
 }

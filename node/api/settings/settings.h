@@ -29,7 +29,7 @@ struct settings_change;
 struct settings_card {
     const char *name;
     bool (*edit)(struct settings_change *change);
-    bool (*test)(struct settings_change *change); // tests `fresh`, sets `result`; may be NULL
+    bool (*test)(struct settings_change *change); // tests `fresh`, sets `result`; may be nullptr
 };
 extern const struct settings_card settings_daemon, settings_aux_daemon, settings_templates,
     settings_proxy, settings_pool, settings_seeds, settings_ports, settings_public,
@@ -61,7 +61,7 @@ struct settings_change {
     struct config running; // at the first start, http_listen is the address of its page
     struct pool pool;      // the running one; after settings_pool's edit, the new one
 
-    const struct settings_card *card; // the one that runs now, or NULL
+    const struct settings_card *card; // the one that runs now, or nullptr
     struct config before;             // all layers, as the files are now
     struct config setup;              // CONFIG_SETUP_FILE alone, with the edits
     struct config fresh;              // all layers, with the edits
@@ -95,23 +95,23 @@ void settings_change_run(struct settings_change *change);
 // node.
 void settings_change_finish(const struct settings_change *change);
 // Edits the CONFIG_SETUP_FILE of this data directory without any test. `call` is that of the
-// lane, or NULL.
+// lane, or nullptr.
 bool settings_rewrite(const char *data, void (*edit)(void *context, struct config *setup),
                       void *context, struct net_call *call, struct error *error);
 
 // Whether the configuration says how the node joins its pool: by seeds, by rendezvous, or as the
-// first node. `pool` may be NULL.
+// first node. `pool` may be nullptr.
 bool settings_has_way_in(const struct config *config, const struct pool *pool);
 // True if a coin of the pool allows no empty blocks, so that borrowing needs a trusted lender.
 bool settings_needs_lender(const struct pool *pool);
 // Reads a hashrate as the card of the pool does. False with a sentence.
 bool settings_read_hashrate(const char *text, double *hashrate, struct error *sentence);
 
-// The i-th key that a browser may set; NULL past the end.
+// The i-th key that a browser may set; nullptr past the end.
 const char *settings_key(size_t i);
 // True if a browser may not set this key; `sentence` then says why. A key is locked if a flag, the
 // environment or the configuration file sets it or a related key, such as a daemon's password.
-// `running` is the node's pool, for the advice on the key `pool`; NULL for other keys, or before
+// `running` is the node's pool, for the advice on the key `pool`; nullptr for other keys, or before
 // the first start.
 bool settings_is_locked(const struct config *config, const struct pool *running, const char *key,
                         struct error *sentence);

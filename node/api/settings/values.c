@@ -219,5 +219,5 @@ static bool test_hosts(struct settings_change *change)
 }
 
 const struct settings_card settings_fall_back = {"fall-back", edit_fall_back, test_fall_back};
-const struct settings_card settings_prices = {"prices", edit_prices, NULL};
+const struct settings_card settings_prices = {"prices", edit_prices, nullptr};
 const struct settings_card settings_hosts = {"hosts", edit_hosts, test_hosts};

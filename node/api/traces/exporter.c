@@ -70,12 +70,12 @@ static void send_after(struct exporter *exporter, int64_t wait_ms)
 static void log_result(struct exporter *exporter, const struct error *problem)
 {
     struct log *log = exporter->options.env->log;
-    if (problem == NULL && exporter->is_failure_logged)
+    if (problem == nullptr && exporter->is_failure_logged)
         log_event(log, LOG_INFO, "traces", "the collector accepts traces again",
                   LOG_U64("dropped", exporter->counts.dropped));
-    if (problem == NULL)
+    if (problem == nullptr)
         exporter->is_failure_logged = false;
-    if (problem == NULL || exporter->is_failure_logged ||
+    if (problem == nullptr || exporter->is_failure_logged ||
         !log_take_turn(&exporter->log_again_at, now_of(exporter)))
         return;
     exporter->is_failure_logged = true;
@@ -103,8 +103,8 @@ static void on_answer(void *context, const struct http_answer *answer)
     struct error problem;
     bool has_secret = url_may_have_secret(text_span_of(exporter->configured), URL_SECRET_QUERY);
     enum otlp_result result = otlp_read_answer(answer, !has_secret, &problem);
-    exporter->exchange = NULL;
-    log_result(exporter, result == OTLP_TAKEN ? NULL : &problem);
+    exporter->exchange = nullptr;
+    log_result(exporter, result == OTLP_TAKEN ? nullptr : &problem);
     if (result == OTLP_LATER) {
         send_after(exporter, retry_ms(exporter, answer->retry_after_s));
         return;
@@ -118,15 +118,15 @@ static void on_answer(void *context, const struct http_answer *answer)
 static bool start_request(struct exporter *exporter)
 {
     const struct http_url *url = &exporter->url;
-    if (exporter->client == NULL)
+    if (exporter->client == nullptr)
         exporter->client = http_client_new(exporter->options.loop);
-    if (exporter->client == NULL)
+    if (exporter->client == nullptr)
         return false;
     const struct buffer *request = &oldest(exporter)->request;
     const struct http_call call = {
         .url = url->url,
         .party = NET_PARTY_OWN,
-        .user = url->user[0] != '\0' || url->password[0] != '\0' ? url->user : NULL,
+        .user = url->user[0] != '\0' || url->password[0] != '\0' ? url->user : nullptr,
         .password = url->password,
         .user_agent = "shoal/" SHOAL_VERSION,
         .body = request->data,
@@ -139,7 +139,7 @@ static bool start_request(struct exporter *exporter)
         .context = exporter,
     };
     exporter->exchange = http_client_start(exporter->client, &call);
-    return exporter->exchange != NULL;
+    return exporter->exchange != nullptr;
 }
 
 static void on_timer(void *context, struct now now)
@@ -161,7 +161,7 @@ struct exporter *exporter_new(const struct exporter_options *options)
 
 void exporter_free(struct exporter *exporter)
 {
-    if (exporter == NULL)
+    if (exporter == nullptr)
         return;
     http_client_free(exporter->client);
     net_timer_free(exporter->timer);
@@ -191,7 +191,7 @@ void exporter_configure(struct exporter *exporter, const struct config *config)
         return;
     memcpy(exporter->configured, config->otlp_url, sizeof(exporter->configured));
     http_exchange_cancel(exporter->exchange);
-    exporter->exchange = NULL;
+    exporter->exchange = nullptr;
     exporter->backoff_ms = 0;
     // The log reports a failure of the new URL at once, so that the operator can correct it.
     exporter->is_failure_logged = false;
@@ -207,11 +207,11 @@ static void write_request(const struct exporter *exporter, const struct trace *t
     struct view_discovery discovery = view_discovery(exporter->options.view, true);
     const struct otlp_origin origin = {
         .env = exporter->options.env,
-        .node_id = discovery.has_identity ? &discovery.identity->id.hash : NULL,
+        .node_id = discovery.has_identity ? &discovery.identity->id.hash : nullptr,
         .pool = pool->name,
         .chain = trace->block.coin == COIN_AUX ? pool->aux_chain->params.name : pool->chain->name,
         // Read the clock itself: the loop's cached time is from the start of its turn.
-        .unix_offset_ns = (uint64_t)net_wall_clock(NULL).ms * 1000000 - net_clock_ns(),
+        .unix_offset_ns = (uint64_t)net_wall_clock(nullptr).ms * 1000000 - net_clock_ns(),
     };
     *out = buffer_init(OTLP_REQUEST_SIZE_MAX);
     otlp_write_request(trace, &origin, out);

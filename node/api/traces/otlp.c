@@ -24,14 +24,14 @@ struct otlp_span {
     const char *name;
     enum span_kind kind;
     uint64_t began_ns, ended_ns;
-    const char *error; // NULL: none
+    const char *error; // nullptr: none
 };
 
 // `value` is always a text, because OTLP's JSON encodes 64-bit numbers as decimal strings.
 static void write_attribute(struct json_writer *json, const char *key, const char *type,
                             const char *value)
 {
-    json_begin_object(json, NULL);
+    json_begin_object(json, nullptr);
     json_write_text(json, "key", key);
     json_begin_object(json, "value");
     json_write_text(json, type, value);
@@ -58,7 +58,7 @@ static void begin_span(struct otlp_writer *writer, const struct otlp_span *span)
     uint8_t id[SPAN_ID_SIZE];
     memcpy(id, writer->root_id, sizeof(id));
     id[SPAN_ID_SIZE - 1] += writer->spans_count;
-    json_begin_object(json, NULL);
+    json_begin_object(json, nullptr);
     json_write_hex(json, "traceId", writer->trace_id, sizeof(writer->trace_id));
     json_write_hex(json, "spanId", id, sizeof(id));
     if (writer->spans_count++ > 0)
@@ -67,7 +67,7 @@ static void begin_span(struct otlp_writer *writer, const struct otlp_span *span)
     json_write_u64(json, "kind", span->kind);
     json_write_u64_text(json, "startTimeUnixNano", span->began_ns + writer->origin->unix_offset_ns);
     json_write_u64_text(json, "endTimeUnixNano", span->ended_ns + writer->origin->unix_offset_ns);
-    if (span->error != NULL) {
+    if (span->error != nullptr) {
         json_begin_object(json, "status");
         json_write_text(json, "message", span->error);
         json_write_u64(json, "code", STATUS_ERROR);
@@ -88,7 +88,7 @@ static void write_stage(struct otlp_writer *writer, const char *name, uint64_t b
 {
     if (ended_ns == 0)
         return;
-    begin_span(writer, &(struct otlp_span){name, SPAN_INTERNAL, began_ns, ended_ns, NULL});
+    begin_span(writer, &(struct otlp_span){name, SPAN_INTERNAL, began_ns, ended_ns, nullptr});
     end_span(writer);
 }
 
@@ -111,7 +111,7 @@ static void begin_root(struct otlp_writer *writer, const struct trace *trace, co
 static void write_new_block(struct otlp_writer *writer, const struct trace *trace)
 {
     const char *outcome = trace->last_ns != 0 ? "notified" : "no miners";
-    begin_root(writer, trace, "new block", NULL);
+    begin_root(writer, trace, "new block", nullptr);
     add_text(writer, "shoal.outcome", trace->is_overtaken ? "overtaken" : outcome);
     end_span(writer);
     write_stage(writer, "make work", trace->began_ns, trace->work_made_ns);
@@ -130,7 +130,7 @@ static void write_answer(struct otlp_writer *writer, const struct trace *trace, 
                                    .kind = SPAN_CLIENT,
                                    .began_ns = trace->began_ns,
                                    .ended_ns = is_missing ? trace->ended_ns : answer->at_ns,
-                                   .error = answer->is_taken ? NULL : error});
+                                   .error = answer->is_taken ? nullptr : error});
     if (!is_lender)
         add_number(writer, "shoal.daemon", (int64_t)i + 1);
     add_text(writer, "shoal.fate", fate);
@@ -142,7 +142,7 @@ static void write_found_block(struct otlp_writer *writer, const struct trace *tr
     bool is_taken = false;
     for (size_t i = 0; i < trace->answers_count; i++)
         is_taken = is_taken || trace->answers[i].is_taken;
-    begin_root(writer, trace, "found block", is_taken ? NULL : "not accepted");
+    begin_root(writer, trace, "found block", is_taken ? nullptr : "not accepted");
     add_number(writer, "shoal.peers", trace->peers_count);
     end_span(writer);
     for (size_t i = 0; i < trace->answers_count; i++)
@@ -158,7 +158,7 @@ static void write_resource(struct otlp_writer *writer)
     json_begin_array(&writer->json, "attributes");
     add_text(writer, "service.name", "shoal");
     add_text(writer, "service.version", SHOAL_VERSION);
-    if (origin->node_id != NULL) {
+    if (origin->node_id != nullptr) {
         char id[65];
         add_text(writer, "service.instance.id", hash_to_hex(origin->node_id, id));
     }
@@ -175,12 +175,12 @@ void otlp_write_request(const struct trace *trace, const struct otlp_origin *ori
     env_random_bytes(origin->env, writer.trace_id, sizeof(writer.trace_id));
     env_random_bytes(origin->env, writer.root_id, sizeof(writer.root_id));
     *json = json_writer_init(out);
-    json_begin_object(json, NULL);
+    json_begin_object(json, nullptr);
     json_begin_array(json, "resourceSpans");
-    json_begin_object(json, NULL);
+    json_begin_object(json, nullptr);
     write_resource(&writer);
     json_begin_array(json, "scopeSpans");
-    json_begin_object(json, NULL);
+    json_begin_object(json, nullptr);
     json_begin_object(json, "scope");
     json_write_text(json, "name", "shoal");
     json_end_object(json);
@@ -237,9 +237,9 @@ enum otlp_result otlp_read_answer(const struct http_answer *answer, bool may_quo
     }
     const struct buffer *body = answer->body;
     struct json *json = body->size == 0
-                            ? NULL
+                            ? nullptr
                             : json_parse((const char *)body->data, body->size, ANSWER_TOKENS_MAX);
-    struct json_value reply = json == NULL ? (struct json_value){} : json_root(json);
+    struct json_value reply = json == nullptr ? (struct json_value){} : json_root(json);
     enum otlp_result result = read_reply(answer, reply, problem);
     struct json_value message = json_get(reply, "message"); // of google.rpc.Status
     if (!json_is_text(message))

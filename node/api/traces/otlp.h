@@ -14,7 +14,7 @@
 // Information about the node that is not part of a trace.
 struct otlp_origin {
     const struct env *env;         // for the ids
-    const struct hash256 *node_id; // NULL while the node has none
+    const struct hash256 *node_id; // nullptr while the node has none
     const char *pool, *chain;
     uint64_t unix_offset_ns; // turns a time of the trace into Unix time, modulo 2^64
 };

@@ -14,18 +14,18 @@ static const char *const local_endings[] = {
     // Not delegated: the default of many routers, Kubernetes, and the routers of Deutsche Telekom
     ".localdomain", ".svc", ".speedport.ip",
     ".fritz.box", // belongs to the maker of these routers; other names in ".box" are for sale
-    NULL};
+    nullptr};
 
 static const char *const assigned_endings[] = {
     ".localhost", // always loopback (RFC 6761)
     ".onion",     // the name is the key of the service (RFC 7686)
     ".ts.net",    // its users choose names, but Tailscale sets their addresses
-    NULL};
+    nullptr};
 
 static bool has_ending(const char *name, const char *const *endings)
 {
     size_t size = strlen(name);
-    for (; *endings != NULL; endings++) {
+    for (; *endings != nullptr; endings++) {
         size_t ending_size = strlen(*endings);
         if (size > ending_size && strcasecmp(name + size - ending_size, *endings) == 0)
             return true;
@@ -35,7 +35,7 @@ static bool has_ending(const char *name, const char *const *endings)
 
 bool home_network_has_name(const char *name)
 {
-    return (name[0] != '\0' && strchr(name, '.') == NULL) || has_ending(name, local_endings);
+    return (name[0] != '\0' && strchr(name, '.') == nullptr) || has_ending(name, local_endings);
 }
 
 bool home_network_is_assigned_name(const char *name)

@@ -43,7 +43,7 @@ bool ip_parse_host(const char *text, size_t size, struct ip *ip)
         return false;
     memcpy(bare, has_brackets ? text + 1 : text, bare_size);
     bare[bare_size] = '\0';
-    return has_brackets == (strchr(bare, ':') != NULL) && ip_parse(bare, ip);
+    return has_brackets == (strchr(bare, ':') != nullptr) && ip_parse(bare, ip);
 }
 
 void ip_to_text(const struct ip *ip, char out[IP_TEXT_SIZE])

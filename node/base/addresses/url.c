@@ -23,7 +23,7 @@ static const char *end_of(struct text_span text)
 static const char *find(struct text_span text, const char *characters)
 {
     const char *at = text.at;
-    while (at < end_of(text) && (*at == '\0' || strchr(characters, *at) == NULL))
+    while (at < end_of(text) && (*at == '\0' || strchr(characters, *at) == nullptr))
         at++;
     return at;
 }
@@ -41,34 +41,35 @@ static void divide(struct text_span text, const char *separator, struct text_spa
     *after = between(separator + (separator < end_of(text)), end_of(text));
 }
 
-// Where the :// after a scheme begins; NULL if there is none. A path or password may have one, too.
+// Where the :// after a scheme begins; nullptr if there is none. A path or password may have one,
+// too.
 static const char *find_scheme_end(struct text_span text)
 {
     const char *mark = memmem(text.at, text.size, "://", 3);
-    if (mark == NULL)
-        return NULL;
-    return has(between(text.at, mark), has(text, "@") ? "/?#:" : "/?#") ? NULL : mark;
+    if (mark == nullptr)
+        return nullptr;
+    return has(between(text.at, mark), has(text, "@") ? "/?#:" : "/?#") ? nullptr : mark;
 }
 
 // The login ends before the first of `login_ends`.
 static struct url split(struct text_span text, const char *login_ends)
 {
     const char *end = end_of(text), *mark = find_scheme_end(text);
-    struct url url = {.has_scheme = mark != NULL};
-    url.scheme = between(text.at, mark != NULL ? mark : text.at);
-    url.remainder = between(mark != NULL ? mark + 3 : text.at, end);
+    struct url url = {.has_scheme = mark != nullptr};
+    url.scheme = between(text.at, mark != nullptr ? mark : text.at);
+    url.remainder = between(mark != nullptr ? mark + 3 : text.at, end);
 
     const char *at = memrchr(url.remainder.at, '@',
                              (size_t)(find(url.remainder, login_ends) - url.remainder.at));
-    struct text_span login = between(url.remainder.at, at != NULL ? at : url.remainder.at);
-    url.has_login = at != NULL;
+    struct text_span login = between(url.remainder.at, at != nullptr ? at : url.remainder.at);
+    url.has_login = at != nullptr;
     divide(login, find(login, ":"), &url.user, &url.password);
 
-    const char *host = at != NULL ? at + 1 : url.remainder.at;
+    const char *host = at != nullptr ? at + 1 : url.remainder.at;
     url.address = between(host, find(between(host, end), "/?#"));
     url.tail = between(end_of(url.address), end);
     const char *colon = memrchr(host, ':', url.address.size);
-    url.has_port = colon != NULL && !has(between(colon, url.tail.at), "]");
+    url.has_port = colon != nullptr && !has(between(colon, url.tail.at), "]");
     divide(url.address, url.has_port ? colon : url.tail.at, &url.host, &url.port);
 
     url.path = between(url.tail.at, find(url.tail, "?#"));
@@ -160,7 +161,7 @@ void url_hide_in(char *message, const char *text)
         size_t size = strcspn(word, "/?&=");
         char *found = message;
         while (size >= TOKEN_SIZE_MIN &&
-               (found = memmem(found, strlen(found), word, size)) != NULL) {
+               (found = memmem(found, strlen(found), word, size)) != nullptr) {
             memset(found, '*', size);
             found += size;
         }

@@ -24,7 +24,7 @@ struct map {
     unsigned char hash_key[crypto_shorthash_KEYBYTES];
     struct slot *slots;
     void **values;        // capacity: half the number of slots
-    struct hash256 *keys; // parallel to `values`; NULL if each value begins with its key
+    struct hash256 *keys; // parallel to `values`; nullptr if each value begins with its key
     uint32_t slots_count; // a power of two
     uint32_t count;
     bool is_numbered; // only the first 8 bytes of a key count
@@ -56,7 +56,7 @@ struct map *map_new(const struct env *env)
 
 void map_free(struct map *map)
 {
-    if (map == NULL)
+    if (map == nullptr)
         return;
     free(map->slots);
     free(map->values);
@@ -67,7 +67,7 @@ void map_free(struct map *map)
 
 void map_free_with_values(struct map *map)
 {
-    for (size_t i = map == NULL ? 0 : map->count; i > 0; i--)
+    for (size_t i = map == nullptr ? 0 : map->count; i > 0; i--)
         free(map->values[i - 1]);
     map_free(map);
 }
@@ -79,7 +79,7 @@ size_t map_count(const struct map *map)
 
 static const void *key_at(const struct map *map, size_t position)
 {
-    return map->keys != NULL ? &map->keys[position - 1] : map->values[position - 1];
+    return map->keys != nullptr ? &map->keys[position - 1] : map->values[position - 1];
 }
 
 static size_t key_size(const struct map *map)
@@ -122,7 +122,7 @@ static uint32_t find_slot(const struct map *map, const void *key, uint32_t hash)
 void *map_find(const struct map *map, const struct hash256 *key)
 {
     uint32_t position = map->slots[find_slot(map, key, hash_of(map, key))].position;
-    return position == 0 ? NULL : map->values[position - 1];
+    return position == 0 ? nullptr : map->values[position - 1];
 }
 
 static void grow(struct map *map)
@@ -143,13 +143,13 @@ static void grow(struct map *map)
     map->slots = slots;
     map->slots_count = slots_count;
     map->values = memory_resize(map->values, slots_count / 2, sizeof *map->values);
-    if (map->keys != NULL)
+    if (map->keys != nullptr)
         map->keys = memory_resize(map->keys, slots_count / 2, sizeof *map->keys);
 }
 
 void *map_set(struct map *map, const struct hash256 *key, void *value)
 {
-    assert(value != NULL);
+    assert(value != nullptr);
     uint32_t hash = hash_of(map, key);
     uint32_t i = find_slot(map, key, hash);
     if (map->slots[i].position != 0) {
@@ -162,11 +162,11 @@ void *map_set(struct map *map, const struct hash256 *key, void *value)
         grow(map);
         i = find_slot(map, key, hash);
     }
-    if (map->keys != NULL)
+    if (map->keys != nullptr)
         map->keys[map->count] = *key;
     map->values[map->count++] = value;
     map->slots[i] = (struct slot){.hash = hash, .position = map->count};
-    return NULL;
+    return nullptr;
 }
 
 // Empties a slot and moves later entries back, so that each can be found from its home slot.
@@ -189,13 +189,13 @@ void *map_remove(struct map *map, const struct hash256 *key)
     uint32_t i = find_slot(map, key, hash_of(map, key));
     uint32_t position = map->slots[i].position;
     if (position == 0)
-        return NULL;
+        return nullptr;
     void *value = map->values[position - 1];
     if (position != map->count) {
         const void *last = key_at(map, map->count);
         map->slots[find_slot(map, last, hash_of(map, last))].position = position;
         map->values[position - 1] = map->values[map->count - 1];
-        if (map->keys != NULL)
+        if (map->keys != nullptr)
             map->keys[position - 1] = map->keys[map->count - 1];
     }
     map->count--;
@@ -233,7 +233,7 @@ void *map_next(const struct map *map, size_t *cursor)
 {
     size_t position = *cursor == 0 ? map->count : *cursor - 1;
     if (position == 0)
-        return NULL;
+        return nullptr;
     *cursor = position;
     return map->values[position - 1];
 }
@@ -265,7 +265,7 @@ void hash_set_clear(struct hash_set *set)
 
 bool hash_set_has(const struct hash_set *set, const struct hash256 *hash)
 {
-    return map_find(set->map, hash) != NULL;
+    return map_find(set->map, hash) != nullptr;
 }
 
 void hash_set_add(struct hash_set *set, const struct hash256 *hash)
@@ -277,7 +277,7 @@ void hash_set_add(struct hash_set *set, const struct hash256 *hash)
     size_t at = ring_push(&set->ring, set->capacity);
     set->hashes = memory_grow(set->hashes, at, &set->room, sizeof(*set->hashes));
     set->hashes[at] = *hash;
-    map_set(set->map, hash, set->map); // any value but NULL
+    map_set(set->map, hash, set->map); // any value but nullptr
 }
 
 void hash_set_empty(struct hash_set *set)

@@ -19,14 +19,14 @@ struct map *map_new_of_keyed(const struct env *env);
 // Like map_new_of_keyed, for values that begin with their number, a uint64_t.
 struct map *map_new_of_numbered(const struct env *env);
 void map_free(struct map *map);
-// Also calls free() on each value. NULL is allowed.
+// Also calls free() on each value. nullptr is allowed.
 void map_free_with_values(struct map *map);
 size_t map_count(const struct map *map);
-// NULL if the key is absent.
+// nullptr if the key is absent.
 void *map_find(const struct map *map, const struct hash256 *key);
-// `value` must not be NULL. Returns the previous value or NULL.
+// `value` must not be nullptr. Returns the previous value or nullptr.
 void *map_set(struct map *map, const struct hash256 *key, void *value);
-// Returns the removed value or NULL.
+// Returns the removed value or nullptr.
 void *map_remove(struct map *map, const struct hash256 *key);
 
 // Find, set and remove for a map whose keys are numbers.
@@ -37,7 +37,7 @@ void *map_remove_number(struct map *map, uint64_t key);
 // with a chance of 2^-64.
 uint64_t map_number_of(const struct map *map, const void *bytes, size_t size);
 
-// Iterates over all values in arbitrary order; start with cursor 0. NULL at the end. During the
+// Iterates over all values in arbitrary order; start with cursor 0. nullptr at the end. During the
 // iteration the map must not change, except that the entry just returned may be removed or
 // replaced.
 void *map_next(const struct map *map, size_t *cursor);

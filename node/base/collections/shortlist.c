@@ -50,5 +50,5 @@ void shortlist_sort_from(struct shortlist *list, size_t begin)
 void shortlist_clear(struct shortlist *list)
 {
     free(list->entries);
-    *list = (struct shortlist){.entries = NULL};
+    *list = (struct shortlist){.entries = nullptr};
 }

@@ -80,7 +80,7 @@ struct codec codec_reader(enum codec_layout layout, const void *data, size_t siz
 
 bool codec_is_reading(const struct codec *codec)
 {
-    return codec->out == NULL;
+    return codec->out == nullptr;
 }
 
 bool codec_is_ok(const struct codec *codec)
@@ -325,12 +325,12 @@ void codec_text16(struct codec *codec, const char *name, char *text, size_t capa
 struct codec codec_begin(struct codec *parent, const char *name, enum codec_layout layout)
 {
     assert(parent->layout == CODEC_NAMED);
-    struct bytes_view value = {NULL, 0};
+    struct bytes_view value = {nullptr, 0};
     codec_view(parent, name, &value);
     if (!codec_is_reading(parent))
         return (struct codec){.layout = layout, .out = parent->out, .start = parent->out->size};
     struct codec nested = codec_reader(layout, value.data, value.size);
-    codec_require(&nested, value.data != NULL);
+    codec_require(&nested, value.data != nullptr);
     return nested;
 }
 

@@ -30,7 +30,7 @@ enum codec_layout {
 // The members are private.
 struct codec {
     enum codec_layout layout;
-    struct buffer *out; // NULL when reading
+    struct buffer *out; // nullptr when reading
     size_t start;       // offset of a nested record in `out`
     struct bytes_view record;
     struct reader in; // the part of `record` after the last value read

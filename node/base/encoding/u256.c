@@ -97,7 +97,7 @@ struct u256 u256_not(const struct u256 *value)
 struct u256 u256_multiply_u64(const struct u256 *a, uint64_t b, bool *overflowed)
 {
     unsigned _BitInt(320) product = (unsigned _BitInt(320))number_of(a) * b;
-    if (overflowed != NULL)
+    if (overflowed != nullptr)
         *overflowed = product >> 256 != 0;
     return value_of((wide)product);
 }
@@ -107,7 +107,7 @@ struct u256 u256_divide(const struct u256 *a, const struct u256 *b, struct u256 
     wide dividend = number_of(a), divisor = number_of(b);
     assert(divisor != 0);
     wide quotient = dividend / divisor;
-    if (remainder != NULL)
+    if (remainder != nullptr)
         *remainder = value_of(dividend - quotient * divisor);
     return value_of(quotient);
 }

@@ -28,9 +28,9 @@ struct u256 u256_subtract(const struct u256 *a, const struct u256 *b);
 struct u256 u256_shift_left(const struct u256 *value, unsigned bits);
 struct u256 u256_shift_right(const struct u256 *value, unsigned bits);
 struct u256 u256_not(const struct u256 *value);
-// Returns the low 256 bits; sets *overflowed (may be NULL) if the result has more.
+// Returns the low 256 bits; sets *overflowed (may be nullptr) if the result has more.
 struct u256 u256_multiply_u64(const struct u256 *a, uint64_t b, bool *overflowed);
-// Rounds down; the divisor must not be zero (asserted). `remainder` may be NULL.
+// Rounds down; the divisor must not be zero (asserted). `remainder` may be nullptr.
 struct u256 u256_divide(const struct u256 *a, const struct u256 *b, struct u256 *remainder);
 struct u256 u256_divide_u64(const struct u256 *a, uint64_t b);
 // The low 64 bits.

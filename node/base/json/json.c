@@ -12,17 +12,17 @@ struct json {
     struct json_token *tokens;
 };
 
-static const struct json_value absent = {.document = NULL};
+static const struct json_value absent = {.document = nullptr};
 
 struct json *json_parse(const char *text, size_t size, size_t tokens_max)
 {
     struct json json = {.text = text, .tokens = json_scan(text, size, tokens_max)};
-    return json.tokens == NULL ? NULL : memory_copy(&json, sizeof(json));
+    return json.tokens == nullptr ? nullptr : memory_copy(&json, sizeof(json));
 }
 
 void json_free(struct json *json)
 {
-    if (json == NULL)
+    if (json == nullptr)
         return;
     free(json->tokens);
     free(json);
@@ -35,7 +35,7 @@ struct json_value json_root(const struct json *json)
 
 bool json_exists(struct json_value value)
 {
-    return value.document != NULL;
+    return value.document != nullptr;
 }
 
 static const struct json_token *token_of(struct json_value value)

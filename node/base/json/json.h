@@ -10,14 +10,14 @@
 
 struct json; // a parsed document
 
-// A value in a document. `document` is NULL for an absent value, which every accessor accepts.
+// A value in a document. `document` is nullptr for an absent value, which every accessor accepts.
 struct json_value {
     const struct json *document;
     uint32_t token;
 };
 
-// NULL if the text is not valid JSON, has more than tokens_max tokens, or is nested deeper than 32
-// levels.
+// nullptr if the text is not valid JSON, has more than tokens_max tokens, or is nested deeper than
+// 32 levels.
 struct json *json_parse(const char *text, size_t size, size_t tokens_max);
 void json_free(struct json *json);
 struct json_value json_root(const struct json *json);
@@ -58,7 +58,8 @@ bool json_text_equals(struct json_value value, const char *text);
 bool json_to_hex(struct json_value value, void *out, size_t size);
 
 // Writes JSON: inserts commas, escapes control characters, replaces bytes that are not valid UTF-8,
-// and writes null for infinities and NaN. `name` is NULL inside arrays and for the outermost value.
+// and writes null for infinities and NaN. `name` is nullptr inside arrays and for the outermost
+// value.
 struct json_writer {
     struct buffer *out;
     bool needs_comma;
@@ -74,7 +75,7 @@ void json_end_object(struct json_writer *writer);
 void json_begin_array(struct json_writer *writer, const char *name);
 void json_end_array(struct json_writer *writer);
 void json_write_text(struct json_writer *writer, const char *name,
-                     const char *text); // NULL is written as null
+                     const char *text); // nullptr is written as null
 void json_write_text_sized(struct json_writer *writer, const char *name, const char *text,
                            size_t size);
 void json_write_u64(struct json_writer *writer, const char *name, uint64_t value);

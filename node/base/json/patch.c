@@ -102,7 +102,7 @@ bool json_patch_write(struct buffer *out, struct json_value before, struct json_
     }
     struct json_value next = item_at(before, shift);
     for (struct json_value at = json_first(after); json_exists(at); at = json_next(at), i++) {
-        struct json_value old = {.document = NULL};
+        struct json_value old = {.document = nullptr};
         if (i + shift >= 0) {
             old = next;
             next = json_next(next);

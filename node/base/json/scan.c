@@ -89,7 +89,7 @@ static bool skip_escape(struct json_scanner *scanner)
     }
     if (!skip_char(scanner, '\\') || peek(scanner) == '\0')
         return false;
-    return strchr("\"\\/bfnrt", *scanner->at++) != NULL;
+    return strchr("\"\\/bfnrt", *scanner->at++) != nullptr;
 }
 
 // True if one of eight characters is a quote, a backslash or a control character. A subtraction
@@ -198,13 +198,13 @@ static bool scan_value(struct json_scanner *scanner, unsigned depth)
 struct json_token *json_scan(const char *text, size_t size, size_t tokens_max)
 {
     if (size == 0 || size > INT32_MAX)
-        return NULL;
+        return nullptr;
     struct json_scanner scanner = {
         .text = text, .at = text, .end = text + size, .count_max = tokens_max};
     if (scan_value(&scanner, 0) && scanner.at == scanner.end)
         return scanner.tokens;
     free(scanner.tokens);
-    return NULL;
+    return nullptr;
 }
 
 // Characters above U+FFFF consist of two units.
@@ -233,7 +233,7 @@ struct json_piece json_scan_piece(const char *text, size_t size)
     if (text[1] == 'u')
         return read_unicode(text, size);
     const char *letter = strchr(letters, text[1]);
-    piece.bytes[0] = *(letter != NULL ? &meanings[letter - letters] : &text[1]);
+    piece.bytes[0] = *(letter != nullptr ? &meanings[letter - letters] : &text[1]);
     piece.used = 2;
     return piece;
 }

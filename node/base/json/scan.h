@@ -21,8 +21,8 @@ struct json_token {
     bool has_escapes;
 };
 
-// Returns the tokens, which the caller frees. NULL if the text is not exactly one valid value, has
-// more than tokens_max tokens, or is nested deeper than JSON_DEPTH_MAX.
+// Returns the tokens, which the caller frees. nullptr if the text is not exactly one valid value,
+// has more than tokens_max tokens, or is nested deeper than JSON_DEPTH_MAX.
 struct json_token *json_scan(const char *text, size_t size, size_t tokens_max);
 
 // One byte or escape of a string, resolved.

@@ -18,7 +18,7 @@ struct json_writer json_writer_init(struct buffer *out)
 struct json_writer json_begin_document(struct buffer *out)
 {
     struct json_writer writer = json_writer_init(out);
-    json_begin_object(&writer, NULL);
+    json_begin_object(&writer, nullptr);
     return writer;
 }
 
@@ -44,8 +44,8 @@ static void write_control(struct buffer *out, uint32_t code)
 {
     static const char plain[] = "\b\f\n\r\t";
     static const char names[] = "bfnrt";
-    const char *found = code > 0 && code < 0x20 ? strchr(plain, (int)code) : NULL;
-    if (found != NULL)
+    const char *found = code > 0 && code < 0x20 ? strchr(plain, (int)code) : nullptr;
+    if (found != nullptr)
         write_format(out, "\\%c", names[found - plain]);
     else
         write_format(out, "\\u%04x", (unsigned)code);
@@ -122,7 +122,7 @@ static void begin_value(struct json_writer *writer, const char *name)
 {
     if (writer->needs_comma)
         write_u8(writer->out, ',');
-    if (name != NULL) {
+    if (name != nullptr) {
         write_quoted(writer->out, name, strlen(name));
         write_u8(writer->out, ':');
     }
@@ -164,7 +164,7 @@ void json_end_array(struct json_writer *writer)
 
 void json_write_text(struct json_writer *writer, const char *name, const char *text)
 {
-    if (text == NULL)
+    if (text == nullptr)
         json_write_null(writer, name);
     else
         json_write_text_sized(writer, name, text, strlen(text));
@@ -244,7 +244,7 @@ void json_write_double(struct json_writer *writer, const char *name, double valu
     char number[32];
     for (int digits = 15; digits <= 17; digits++) {
         snprintf(number, sizeof number, "%.*g", digits, value);
-        double again = strtod(number, NULL);
+        double again = strtod(number, nullptr);
         if (again >= value && again <= value)
             break;
     }

@@ -6,7 +6,7 @@ static void add_members(struct schema_members *members, const struct schema *sch
 {
     for (size_t i = 0; i < schema->columns_count; i++) {
         const struct column *column = &schema->columns[i];
-        if (column->name == NULL) {
+        if (column->name == nullptr) {
             add_members(members, column->schema);
             continue;
         }
@@ -25,13 +25,13 @@ struct schema_members schema_members(const struct schema *schema)
 const struct column *schema_get(const struct schema *schema, const char *path)
 {
     const struct schema_members members = schema_members(schema);
-    const struct column *found = NULL;
+    const struct column *found = nullptr;
     size_t size = strcspn(path, ".");
-    for (size_t i = 0; found == NULL && i < members.count; i++) {
+    for (size_t i = 0; found == nullptr && i < members.count; i++) {
         const char *name = members.columns[i]->name;
         if (strncmp(name, path, size) == 0 && name[size] == '\0')
             found = members.columns[i];
     }
-    assert(found != NULL);
+    assert(found != nullptr);
     return path[size] == '\0' ? found : schema_get(found->schema, path + size + 1);
 }

@@ -62,7 +62,7 @@ struct column_condition {
     size_t flag_offset;
 };
 // clang-format off
-#define IF_UNSET    {WHEN_UNSET, 0}    // a NULL pointer, NaN, or a function that puts no row
+#define IF_UNSET    {WHEN_UNSET, 0}    // a nullptr pointer, NaN, or a function that puts no row
 #define IF_ZERO     {WHEN_ZERO, 0}     // as IF_UNSET, and 0, false, "" or a hash of zeros
 #define IF_NEGATIVE {WHEN_NEGATIVE, 0} // an integer below 0
 #define UNLESS(row, flag) \
@@ -84,13 +84,13 @@ enum column_unit {
 // the same name are series of one metric, and the first of them has the help.
 struct column_metric {
     const char *name, *help;
-    const char *label; // NULL: none
-    // The label's value; columns with the same value are added up. NULL: the column's text or, for
-    // a number, the position of its row in the list.
+    const char *label; // nullptr: none
+    // The label's value; columns with the same value are added up. nullptr: the column's text or,
+    // for a number, the position of its row in the list.
     const char *value;
 };
 // clang-format off
-#define METRIC(name, help) METRIC_SERIES(name, NULL, NULL, help)
+#define METRIC(name, help) METRIC_SERIES(name, nullptr, nullptr, help)
 #define METRIC_SERIES(name, label, value, help) \
     (&(const struct column_metric){name, help, label, value})
 // clang-format on
@@ -106,7 +106,7 @@ struct column {
     size_t offset, size;         // the member's place; for a pointer to a row, size is that row's
     const struct schema *schema; // describes nested rows
     column_source *source;
-    const char *doc; // a sentence, or NULL where the name and the type say all
+    const char *doc; // a sentence, or nullptr where the name and the type say all
 
     // Options, given after the sentence.
     struct column_condition omit; // when the member is left out
@@ -136,7 +136,7 @@ struct schema {
     const struct column *columns;
     size_t columns_count;
     enum schema_shape shape;
-    const char *name; // in OpenAPI; NULL: described where it is used
+    const char *name; // in OpenAPI; nullptr: described where it is used
     const char *doc;
 };
 
@@ -180,7 +180,7 @@ const struct column *schema_get(const struct schema *schema, const char *path);
 #define INLINE_AT(row, member, ...) {ROW_BY_POINTER(row, member), .schema = &__VA_ARGS__}
 #define INLINE_BY(function, ...)    {ROWS_BY(function, NESTED), .schema = &__VA_ARGS__}
 // The columns of another schema of the same struct.
-#define INLINE_SELF(row, of) GROUP(NULL, row, of, NULL)
+#define INLINE_SELF(row, of) GROUP(nullptr, row, of, nullptr)
 
 // An array of the rows that a function puts.
 #define LIST(key, function, of, ...) \

@@ -19,7 +19,7 @@ static uint64_t read_unsigned(const void *member, size_t size)
 
 static struct cell text_cell(const char *text)
 {
-    return (struct cell){text == NULL ? CELL_NULL : CELL_TEXT, .text = text};
+    return (struct cell){text == nullptr ? CELL_NULL : CELL_TEXT, .text = text};
 }
 
 static struct cell read_in_place(const struct column *column, const void *member,
@@ -59,7 +59,7 @@ static inline struct cell read_cell(const struct column *column, const void *mem
         u256_to_decimal(member, text);
         return text_cell(text);
     case STORED_BYTES:
-        return (struct cell){*(const void *const *)member == NULL ? CELL_NULL : CELL_BYTES,
+        return (struct cell){*(const void *const *)member == nullptr ? CELL_NULL : CELL_BYTES,
                              .bytes = *(const struct column_bytes *)member};
     case STORED_IN_PLACE:
         return read_in_place(column, member, text);
@@ -142,18 +142,18 @@ static inline void put_value(const struct sink *sink, const char *name, const st
 
 static bool is_list(const struct sink *sink)
 {
-    return sink->column != NULL && sink->column->type == COLUMN_LIST;
+    return sink->column != nullptr && sink->column->type == COLUMN_LIST;
 }
 
 static void begin(const struct sink *sink, const char *name, bool is_array)
 {
-    if (sink->format->begin != NULL)
+    if (sink->format->begin != nullptr)
         sink->format->begin(sink->out, name, is_array);
 }
 
 static void end(const struct sink *sink, bool is_array)
 {
-    if (sink->format->end != NULL)
+    if (sink->format->end != nullptr)
         sink->format->end(sink->out, is_array);
 }
 
@@ -172,9 +172,9 @@ static void put_rows(struct sink *parent, const char *name, const struct column 
     const void *member = row + column->offset;
     if (column->storage == STORED_POINTER)
         member = *(const void *const *)member;
-    if (column->source != NULL)
+    if (column->source != nullptr)
         column->source(&sink, row);
-    else if (member != NULL)
+    else if (member != nullptr)
         sink_put(&sink, member, column->size);
 
     parent->is_late = parent->is_late || sink.is_late;
@@ -197,11 +197,11 @@ static inline void put_column(struct sink *sink, const char *name, const struct 
                               const char *row)
 {
     if (is_flag_false(&column->omit, row) ||
-        (sink->format->takes != NULL && !sink->format->takes(sink->out, column)))
+        (sink->format->takes != nullptr && !sink->format->takes(sink->out, column)))
         return;
     if (is_flag_false(&column->null, row))
         put_null(sink, name, column);
-    else if (column->schema != NULL)
+    else if (column->schema != nullptr)
         put_rows(sink, name, column, row);
     else
         put_value(sink, name, column, row);
@@ -237,7 +237,7 @@ void sink_put(struct sink *sink, const void *row, size_t size)
     if (is_list(sink) && !sink->has_rows)
         begin_list(sink);
     sink->has_rows = true;
-    const char *name = is_list(sink) ? NULL : sink->name;
+    const char *name = is_list(sink) ? nullptr : sink->name;
     if (schema->shape == SCHEMA_VALUE) {
         put_column(sink, name, &columns[0], row);
         return;
@@ -249,11 +249,11 @@ void sink_put(struct sink *sink, const void *row, size_t size)
         return;
     }
     bool is_tuple = schema->shape == SCHEMA_TUPLE;
-    bool is_inline = !is_list(sink) && (sink->column == NULL || sink->column->name == NULL);
+    bool is_inline = !is_list(sink) && (sink->column == nullptr || sink->column->name == nullptr);
     if (!is_inline)
         begin(sink, name, is_tuple);
     for (size_t i = 0; i < schema->columns_count; i++)
-        put_column(sink, is_tuple ? NULL : columns[i].name, &columns[i], row);
+        put_column(sink, is_tuple ? nullptr : columns[i].name, &columns[i], row);
     if (!is_inline)
         end(sink, is_tuple);
 }

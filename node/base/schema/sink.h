@@ -29,13 +29,13 @@ struct cell {
     };
 };
 
-// `name` is NULL inside arrays. All arguments are borrowed for the call.
+// `name` is nullptr inside arrays. All arguments are borrowed for the call.
 struct sink_format {
     void (*cell)(void *out, const char *name, const struct column *column, const struct cell *cell);
-    // Around an object or an array. May be NULL.
+    // Around an object or an array. May be nullptr.
     void (*begin)(void *out, const char *name, bool is_array);
     void (*end)(void *out, bool is_array);
-    // False skips the column, with all its rows. NULL: the format takes all.
+    // False skips the column, with all its rows. nullptr: the format takes all.
     bool (*takes)(const void *out, const struct column *column);
 };
 
@@ -59,7 +59,7 @@ struct sink {
 
     // Private: the column that takes the rows.
     const struct schema *schema;
-    const struct column *column; // NULL at the top
+    const struct column *column; // nullptr at the top
     const char *name;
     bool has_rows;
 };

@@ -72,7 +72,7 @@ struct cell cell_from_json(const struct column *column, struct json_value object
         json_to_double(value, &cell.number);
         break;
     case COLUMN_SATS:
-        return (struct cell){CELL_UNSIGNED, .u64 = strtoull(text, NULL, 10)};
+        return (struct cell){CELL_UNSIGNED, .u64 = strtoull(text, nullptr, 10)};
     case COLUMN_TEXT:
     case COLUMN_DECIMAL:
     case COLUMN_ID:
@@ -111,9 +111,9 @@ void row_from_json(const struct schema *schema, struct json_value object, void *
     for (size_t i = 0; i < schema->columns_count; i++) {
         const struct column *column = &schema->columns[i];
         void *member = (char *)row + column->offset;
-        assert(column->schema == NULL ||
-               (column->storage == STORED_IN_PLACE && column->name == NULL));
-        if (column->schema != NULL)
+        assert(column->schema == nullptr ||
+               (column->storage == STORED_IN_PLACE && column->name == nullptr));
+        if (column->schema != nullptr)
             row_from_json(column->schema, object, member);
         else
             member_from_json(column, object, member);

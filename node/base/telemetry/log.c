@@ -33,7 +33,7 @@ struct warning {
 struct log {
     atomic_int level_max; // one thread may change it while others log
     enum log_form form;
-    log_sink *sink; // NULL in the silent log
+    log_sink *sink; // nullptr in the silent log
     log_clock *clock;
     void *context;
     atomic_bool is_locked;     // spin lock for `warnings`
@@ -44,7 +44,7 @@ struct log *log_new(enum log_level level_max, enum log_form form, log_sink *sink
                     void *context)
 {
     struct log *log =
-        memory_new(1, sizeof *log + (sink != NULL ? WARNINGS_MAX * sizeof(struct warning) : 0));
+        memory_new(1, sizeof *log + (sink != nullptr ? WARNINGS_MAX * sizeof(struct warning) : 0));
     atomic_init(&log->level_max, (int)level_max);
     log->form = form;
     log->sink = sink;
@@ -55,7 +55,7 @@ struct log *log_new(enum log_level level_max, enum log_form form, log_sink *sink
 
 struct log *log_new_silent(void)
 {
-    return log_new(LOG_ERROR, LOG_FORM_TEXT, NULL, NULL, NULL);
+    return log_new(LOG_ERROR, LOG_FORM_TEXT, nullptr, nullptr, nullptr);
 }
 
 void log_free(struct log *log)
@@ -70,7 +70,7 @@ void log_set_level(struct log *log, enum log_level level_max)
 
 bool log_wants(const struct log *log, enum log_level level)
 {
-    return log->sink != NULL &&
+    return log->sink != nullptr &&
            (int)level <= atomic_load_explicit(&log->level_max, memory_order_relaxed);
 }
 
@@ -136,16 +136,16 @@ static bool is_plain(const char *text, size_t size)
     return size > 0;
 }
 
-// Both forms write values as in JSON; `name` is NULL in the text form.
+// Both forms write values as in JSON; `name` is nullptr in the text form.
 static void write_value(struct json_writer *writer, const char *name, const struct log_field *field,
                         bool *cut)
 {
     switch (field->kind) {
     case LOG_FIELD_TEXT: {
-        const char *text = field->value.text != NULL ? field->value.text : "";
+        const char *text = field->value.text != nullptr ? field->value.text : "";
         size_t size = bounded_size(text, TEXT_SIZE_MAX);
         *cut |= text[size] != '\0';
-        if (name == NULL && is_plain(text, size))
+        if (name == nullptr && is_plain(text, size))
             write_bytes(writer->out, text, size);
         else
             json_write_text_sized(writer, name, text, size);
@@ -181,7 +181,7 @@ static void write_fields(enum log_form form, struct json_writer *writer, struct 
             write_u8(line, ' ');
             write_text(line, field->name);
             write_u8(line, '=');
-            write_value(&value, NULL, field, lost);
+            write_value(&value, nullptr, field, lost);
         }
         if (line->failed || line->capacity - line->size < LINE_END_SIZE) {
             line->size = size_before;
@@ -199,7 +199,7 @@ static void write_head(const struct log *log, struct json_writer *writer, enum l
     size_t event_size = bounded_size(event, EVENT_SIZE_MAX);
     format_time(log->clock(log->context), time, sizeof time);
     if (log->form == LOG_FORM_JSON) {
-        json_begin_object(writer, NULL);
+        json_begin_object(writer, nullptr);
         json_write_text(writer, "time", time);
         json_write_text(writer, "level", level_text(level));
         json_write_text_sized(writer, "part", part, part_size);
@@ -240,7 +240,7 @@ void log_write_warnings(struct log *log, struct buffer *out)
 {
     write_text(out, "[");
     lock_warnings(log);
-    for (size_t i = 0; log->sink != NULL && i < WARNINGS_MAX && log->warnings[i].count > 0; i++)
+    for (size_t i = 0; log->sink != nullptr && i < WARNINGS_MAX && log->warnings[i].count > 0; i++)
         write_format(out, "%s{\"minutes_ago\":%" PRId64 ",\"occurrences\":%zu,%s}",
                      i > 0 ? "," : "",
                      (log->clock(log->context).ms - log->warnings[i].at.ms) / 60000,
@@ -252,7 +252,7 @@ void log_write_warnings(struct log *log, struct buffer *out)
 void log_write(struct log *log, enum log_level level, const char *part, const char *event,
                struct log_fields fields)
 {
-    if (level <= LOG_WARN && log->sink != NULL)
+    if (level <= LOG_WARN && log->sink != nullptr)
         keep_warning(log, part, event, fields);
     if (!log_wants(log, level))
         return;

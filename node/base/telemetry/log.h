@@ -23,7 +23,7 @@ struct log_field {
     const char *name; // lower-case words joined by _
     enum log_field_kind kind;
     union {
-        const char *text; // NULL is written as empty text
+        const char *text; // nullptr is written as empty text
         int64_t i64;
         uint64_t u64;
         double number;
@@ -72,6 +72,6 @@ void log_write(struct log *log, enum log_level level, const char *part, const ch
                                   sizeof((const struct log_field[]){__VA_ARGS__}) /                \
                                       sizeof(struct log_field)})
 #define log_plain(log, level, part, event)                                                         \
-    log_write(log, level, part, event, (struct log_fields){NULL, 0})
+    log_write(log, level, part, event, (struct log_fields){nullptr, 0})
 
 #endif

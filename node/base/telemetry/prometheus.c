@@ -43,7 +43,7 @@ static void number_to_text(double number, char out[NUMBER_TEXT_SIZE])
     }
     for (int digits = 6; digits <= 17; digits++) {
         snprintf(out, NUMBER_TEXT_SIZE, "%.*g", digits, number);
-        if (strtod(out, NULL) == number)
+        if (strtod(out, nullptr) == number)
             return;
     }
 }
@@ -67,17 +67,17 @@ static void write_series(const struct prometheus_text *text, const char *suffix,
     struct buffer *out = text->out;
     write_text(out, text->name);
     write_text(out, suffix);
-    if (text->label == NULL && bound == NULL)
+    if (text->label == nullptr && bound == nullptr)
         return;
     write_u8(out, '{');
-    if (text->label != NULL) {
+    if (text->label != nullptr) {
         write_text(out, text->label);
         write_text(out, "=\"");
         write_escaped(out, value, true);
         write_u8(out, '"');
     }
-    if (bound != NULL)
-        write_format(out, "%sle=\"%s\"", text->label != NULL ? "," : "", bound);
+    if (bound != nullptr)
+        write_format(out, "%sle=\"%s\"", text->label != nullptr ? "," : "", bound);
     write_u8(out, '}');
 }
 
@@ -93,21 +93,21 @@ void prometheus_add(struct prometheus_text *text, const char *value, double numb
 {
     char digits[NUMBER_TEXT_SIZE];
     number_to_text(number, digits);
-    write_series(text, "", value, NULL);
+    write_series(text, "", value, nullptr);
     write_format(text->out, " %s\n", digits);
 }
 
 void prometheus_write(struct prometheus_text *text, const char *name, const char *help,
                       double number)
 {
-    prometheus_begin(text, name, help, NULL);
-    prometheus_add(text, NULL, number);
+    prometheus_begin(text, name, help, nullptr);
+    prometheus_add(text, nullptr, number);
 }
 
 void prometheus_write_info(struct prometheus_text *text, const char *name, const char *help,
                            const struct prometheus_label *labels, size_t count)
 {
-    prometheus_begin(text, name, help, NULL);
+    prometheus_begin(text, name, help, nullptr);
     prometheus_add_info(text, labels, count);
 }
 
@@ -141,8 +141,8 @@ void prometheus_add_histogram(const struct prometheus_text *text, const char *va
         write_format(text->out, " %" PRIu64 "\n", count);
     }
     number_to_text(histogram->sum, digits);
-    write_series(text, "_sum", value, NULL);
+    write_series(text, "_sum", value, nullptr);
     write_format(text->out, " %s\n", digits);
-    write_series(text, "_count", value, NULL);
+    write_series(text, "_count", value, nullptr);
     write_format(text->out, " %" PRIu64 "\n", count);
 }

@@ -41,7 +41,7 @@ struct prometheus_histogram {
     double sum;
     uint64_t counts[PROMETHEUS_BOUNDS_COUNT + 1];
 };
-// label: NULL for none; then also pass NULL as `value` to prometheus_add_histogram.
+// label: nullptr for none; then also pass nullptr as `value` to prometheus_add_histogram.
 void prometheus_begin_histogram(struct prometheus_text *text, const char *name, const char *help,
                                 const char *label);
 void prometheus_add_histogram(const struct prometheus_text *text, const char *value,

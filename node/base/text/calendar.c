@@ -112,7 +112,7 @@ bool calendar_read_zone(const char *text, int32_t *offset_s)
     if (*text == '\0' || strcasecmp(text, "z") == 0)
         return true;
     int sign = *text == '-' ? -1 : 1;
-    if (strchr("+- ", *text) == NULL)
+    if (strchr("+- ", *text) == nullptr)
         return false;
     text++;
     int64_t hours = 0, minutes = 0;

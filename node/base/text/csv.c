@@ -16,7 +16,7 @@ static const char *const words[] = {[CSV_COMMA] = "comma",
 
 enum csv_form csv_form(const char *word)
 {
-    for (size_t i = 0; word != NULL && i < sizeof(words) / sizeof(words[0]); i++) {
+    for (size_t i = 0; word != nullptr && i < sizeof(words) / sizeof(words[0]); i++) {
         if (strcmp(word, words[i]) == 0)
             return (enum csv_form)i;
     }
@@ -32,7 +32,7 @@ static void begin_cell(struct csv *csv)
 
 static bool is_formula(const char *text)
 {
-    return text[0] != '\0' && strchr("=+-@\t\r", text[0]) != NULL;
+    return text[0] != '\0' && strchr("=+-@\t\r", text[0]) != nullptr;
 }
 
 // Whether a spreadsheet would show something else: the result of a formula, 7 for "007", or a date
@@ -51,14 +51,14 @@ static void add_text(struct csv *csv, const char *text)
     bool is_plain = csv->form == CSV_PLAIN;
     // Without quotes, PostgreSQL reads an empty text as null, and a line "\." as the end of the
     // file.
-    bool is_quoted = strpbrk(text, ",;\"\r\n\t") != NULL ||
-                     (is_plain && (text[0] == '\0' || strchr(text, '\\') != NULL));
+    bool is_quoted = strpbrk(text, ",;\"\r\n\t") != nullptr ||
+                     (is_plain && (text[0] == '\0' || strchr(text, '\\') != nullptr));
     begin_cell(csv);
     if (is_quoted)
         write_u8(csv->out, '"');
     if (is_plain ? is_formula(text) : is_converted(text))
         write_u8(csv->out, '\'');
-    for (const char *quote; (quote = strchr(text, '"')) != NULL; text = quote + 1) {
+    for (const char *quote; (quote = strchr(text, '"')) != nullptr; text = quote + 1) {
         write_bytes(csv->out, text, (size_t)(quote - text));
         write_text(csv->out, "\"\"");
     }
@@ -71,12 +71,12 @@ static void add_text(struct csv *csv, const char *text)
 static void add_number(struct csv *csv, const char *number)
 {
     begin_cell(csv);
-    const char *point = csv->form == CSV_DECIMAL_COMMA ? strchr(number, '.') : NULL;
-    if (point != NULL) {
+    const char *point = csv->form == CSV_DECIMAL_COMMA ? strchr(number, '.') : nullptr;
+    if (point != nullptr) {
         write_bytes(csv->out, number, (size_t)(point - number));
         write_u8(csv->out, ',');
     }
-    write_text(csv->out, point == NULL ? number : point + 1);
+    write_text(csv->out, point == nullptr ? number : point + 1);
 }
 
 static void end_row(struct csv *csv)
@@ -87,7 +87,7 @@ static void end_row(struct csv *csv)
 
 static bool has_column(const struct csv *csv, const struct column *column)
 {
-    return csv->form == CSV_PLAIN ? column->name[0] != '\0' : column->csv_head != NULL;
+    return csv->form == CSV_PLAIN ? column->name[0] != '\0' : column->csv_head != nullptr;
 }
 
 static void write_plain(const struct column *column, const struct cell *cell, char text[CELL_SIZE])
@@ -101,7 +101,7 @@ static void write_plain(const struct column *column, const struct cell *cell, ch
     }
     struct buffer out = buffer_init_fixed(text, CELL_SIZE);
     struct json_writer writer = json_writer_init(&out);
-    sink_json.cell(&writer, NULL, column, cell);
+    sink_json.cell(&writer, nullptr, column, cell);
     write_u8(&out, 0);
 }
 
@@ -140,7 +140,7 @@ static void add_cell(void *out, const char *, const struct column *column, const
 void csv_begin(struct csv *csv, const struct schema *schema, struct buffer *out)
 {
     const struct schema_members members = schema_members(schema);
-    const char *zone = csv->zone == NULL ? "UTC" : csv->zone->name;
+    const char *zone = csv->zone == nullptr ? "UTC" : csv->zone->name;
     char head[CELL_SIZE];
     csv->out = out;
     csv->schema = schema;
@@ -154,8 +154,8 @@ void csv_begin(struct csv *csv, const struct schema *schema, struct buffer *out)
         assert(column->omit.test == WHEN_NEVER && column->type != COLUMN_HEX);
         snprintf(head, sizeof(head), "%s",
                  csv->form == CSV_PLAIN ? column->name : column->csv_head);
-        char *unit = column->type == COLUMN_SATS ? strstr(head, "_sats") : NULL;
-        if (unit != NULL)
+        char *unit = column->type == COLUMN_SATS ? strstr(head, "_sats") : nullptr;
+        if (unit != nullptr)
             *unit = '\0';
         if (csv->form != CSV_PLAIN && column->type == COLUMN_TIME)
             snprintf(head, sizeof(head), "%s (%s)", column->csv_head, zone);
@@ -167,7 +167,7 @@ void csv_begin(struct csv *csv, const struct schema *schema, struct buffer *out)
 void csv_add(struct csv *csv, const void *row, size_t size)
 {
     static const struct sink_format format = {.cell = add_cell};
-    struct sink sink = sink_make(&format, csv, csv->schema, NULL);
+    struct sink sink = sink_make(&format, csv, csv->schema, nullptr);
     sink_put(&sink, row, size);
     end_row(csv);
 }
@@ -178,7 +178,7 @@ void csv_add_json(struct csv *csv, struct json_value row)
     for (size_t i = 0; i < members.count; i++) {
         char text[CELL_SIZE];
         struct cell cell = cell_from_json(members.columns[i], row, text, sizeof(text));
-        add_cell(csv, NULL, members.columns[i], &cell);
+        add_cell(csv, nullptr, members.columns[i], &cell);
     }
     end_row(csv);
 }
@@ -191,7 +191,7 @@ void csv_add_note(struct csv *csv, const char *text)
         return;
     snprintf(note, sizeof(note), "Note: %s", text);
     for (size_t i = 0; i < members.count; i++) {
-        if (members.columns[i]->csv_head != NULL)
+        if (members.columns[i]->csv_head != nullptr)
             add_text(csv, csv->has_cell ? "" : note);
     }
     end_row(csv);

@@ -20,11 +20,12 @@ struct csv {
     struct buffer *out;
     const struct schema *schema;
     enum csv_form form;
-    const struct zone *zone; // in which times are written; NULL: UTC
+    const struct zone *zone; // in which times are written; nullptr: UTC
     bool has_cell;           // the current row has a cell
 };
 
-// The form for one of CSV_FORMS; CSV_COMMA for NULL and other words, which callers refuse before.
+// The form for one of CSV_FORMS; CSV_COMMA for nullptr and other words, which callers refuse
+// before.
 enum csv_form csv_form(const char *word);
 
 // In all forms, amounts are in coins, null is an empty cell, and no column may be omitted.

@@ -14,7 +14,7 @@ const char *currency_of_word(struct text_span word)
     // These codes match only in upper case. In lower case they are ordinary words, as in try.csv.
     static const char *const capitals[] = {"COP", "PEN", "PHP", "RON", "TRY"};
     if (word.size != CODE_SIZE)
-        return NULL;
+        return nullptr;
     for (size_t i = 0; i < sizeof(codes) / sizeof(codes[0]); i++) {
         if (strncasecmp(word.at, codes[i], CODE_SIZE) == 0)
             return codes[i];
@@ -23,7 +23,7 @@ const char *currency_of_word(struct text_span word)
         if (memcmp(word.at, capitals[i], CODE_SIZE) == 0)
             return capitals[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 const char *currency_of_sign(const char *text)
@@ -33,27 +33,27 @@ const char *currency_of_sign(const char *text)
         if (text[0] == signs[i][0][0] && strncmp(text, signs[i][0], strlen(signs[i][0])) == 0)
             return signs[i][1];
     }
-    return NULL;
+    return nullptr;
 }
 
 const char *currency_code(const char *text)
 {
     const char *code = currency_of_word(text_span_of(text));
-    return code != NULL ? code : currency_of_sign(text);
+    return code != nullptr ? code : currency_of_sign(text);
 }
 
-// The codes of the currencies that share a sign; NULL for any other text.
+// The codes of the currencies that share a sign; nullptr for any other text.
 static const char *codes_sharing(const char *sign)
 {
     if (strcmp(sign, "$") == 0)
         return "ARS AUD BRL CAD CLP COP HKD MXN NZD SGD TWD USD";
-    return strcmp(sign, "¥") == 0 ? "CNY JPY" : NULL;
+    return strcmp(sign, "¥") == 0 ? "CNY JPY" : nullptr;
 }
 
 bool currency_differs(const char *a, const char *b)
 {
-    const char *codes_a = currency_code(a) != NULL ? currency_code(a) : codes_sharing(a);
-    const char *codes_b = currency_code(b) != NULL ? currency_code(b) : codes_sharing(b);
-    return codes_a != NULL && codes_b != NULL && strstr(codes_a, codes_b) == NULL &&
-           strstr(codes_b, codes_a) == NULL;
+    const char *codes_a = currency_code(a) != nullptr ? currency_code(a) : codes_sharing(a);
+    const char *codes_b = currency_code(b) != nullptr ? currency_code(b) : codes_sharing(b);
+    return codes_a != nullptr && codes_b != nullptr && strstr(codes_a, codes_b) == nullptr &&
+           strstr(codes_b, codes_a) == nullptr;
 }

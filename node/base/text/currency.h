@@ -4,7 +4,7 @@
 
 #include "node/base/encoding/plain_text.h"
 
-// The ISO 4217 code that matches the word, as an upper-case literal; NULL if none does.
+// The ISO 4217 code that matches the word, as an upper-case literal; nullptr if none does.
 const char *currency_of_word(struct text_span word);
 // The code for a currency symbol at the beginning of a text. Many countries share $ and the sign of
 // the yen, so these alone name no currency.

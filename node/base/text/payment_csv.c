@@ -17,7 +17,7 @@ static const struct column first_columns[] = {
            "Such as BTC; on test networks the name of the chain.", .csv_head = "coin"),
     COLUMN("height", payment_csv_row, height, COUNT, "Height of the block.", .csv_head = "block"),
     COLUMN("hash", payment_csv_row, hash, BLOCK_ID, "Hash of the block.", .csv_head = "hash"),
-    COLUMN("amount_sats", payment_csv_row, amount_sats, SATS, NULL, .csv_head = "amount"),
+    COLUMN("amount_sats", payment_csv_row, amount_sats, SATS, nullptr, .csv_head = "amount"),
     COLUMN("address", payment_csv_row, address, TEXT, "Address that was paid.",
            .csv_head = "address"),
     COLUMN("is_mature", payment_csv_row, is_mature, BOOL, "Whether the coins can be spent."),
@@ -34,8 +34,8 @@ const struct schema payment_csv_row_schema = SCHEMA(payment_csv_row, row_columns
 // These follow the prices, so that the columns of earlier releases keep their places. A new column
 // belongs at the end of this table.
 static const struct column last_columns[] = {
-    COLUMN("txid", payment_csv_row, txid, BLOCK_ID, NULL, .null = IF_ZERO, .csv_head = "txid"),
-    COLUMN("", payment_csv_row, is_mature, BOOL, NULL, .csv_head = "mature"),
+    COLUMN("txid", payment_csv_row, txid, BLOCK_ID, nullptr, .null = IF_ZERO, .csv_head = "txid"),
+    COLUMN("", payment_csv_row, is_mature, BOOL, nullptr, .csv_head = "mature"),
 };
 static const struct schema last_schema = SCHEMA(payment_csv_row, last_columns);
 
@@ -48,8 +48,8 @@ struct priced_row {
 
 static const struct column priced_columns[] = {
     INLINE(priced_row, payment, first_schema),
-    COLUMN("price", priced_row, price, TEXT, NULL, .unit = UNIT_AMOUNT, .csv_head = "price"),
-    COLUMN("value", priced_row, value, NUMBER, NULL, .null = IF_UNSET, .unit = UNIT_AMOUNT,
+    COLUMN("price", priced_row, price, TEXT, nullptr, .unit = UNIT_AMOUNT, .csv_head = "price"),
+    COLUMN("value", priced_row, value, NUMBER, nullptr, .null = IF_UNSET, .unit = UNIT_AMOUNT,
            .csv_head = "value"),
     INLINE(priced_row, payment, last_schema),
 };
@@ -61,7 +61,7 @@ static const struct column unpriced_columns[] = {
 };
 static const struct schema unpriced_schema = SCHEMA(priced_row, unpriced_columns);
 
-static const struct column note_columns[] = {COLUMN("text", payment_csv_note, text, TEXT, NULL)};
+static const struct column note_columns[] = {COLUMN("text", payment_csv_note, text, TEXT, nullptr)};
 const struct schema payment_csv_note_schema = SCHEMA(payment_csv_note, note_columns);
 
 static bool has_prices(const struct payment_csv *file)
@@ -81,15 +81,15 @@ void payment_csv_set_format(struct payment_csv *file, const char *word)
 
 bool payment_csv_check_prices(const struct payment_csv *file, struct error *error)
 {
-    const char *currency = NULL;
+    const char *currency = nullptr;
     for (size_t i = 0; i < COINS_RECORDED_MAX && file->program != TAX_PROGRAM_NONE; i++) {
         const struct prices *prices = &file->prices[i];
-        if (prices->other_currency != NULL)
+        if (prices->other_currency != nullptr)
             return error_set(error, "the prices for %s mention both %s and %s: keep one currency",
                              file->labels[i], prices->currency, prices->other_currency);
-        if (prices->currency == NULL || file->program == TAX_PROGRAM_KOINLY)
+        if (prices->currency == nullptr || file->program == TAX_PROGRAM_KOINLY)
             continue;
-        if (currency != NULL && strcmp(currency, prices->currency) != 0)
+        if (currency != nullptr && strcmp(currency, prices->currency) != 0)
             return error_set(error,
                              "the prices are in %s and in %s: give all in the currency of your "
                              "CoinTracking account",
@@ -158,8 +158,8 @@ static void set_price(struct payment_csv *file, enum coin coin, struct priced_ro
         file->unpriced[coin]++;
         return;
     }
-    row->value = (double)row->payment.amount_sats / SATS_PER_COIN * strtod(row->price, NULL);
-    if (file->prices[coin].currency != NULL)
+    row->value = (double)row->payment.amount_sats / SATS_PER_COIN * strtod(row->price, nullptr);
+    if (file->prices[coin].currency != nullptr)
         row->currency = file->prices[coin].currency;
 }
 
@@ -168,7 +168,7 @@ static void set_price(struct payment_csv *file, enum coin coin, struct priced_ro
 static bool lacks_currency(const struct payment_csv *file, enum coin coin)
 {
     const struct prices *prices = &file->prices[coin];
-    return file->program == TAX_PROGRAM_KOINLY && prices->count > 0 && prices->currency == NULL;
+    return file->program == TAX_PROGRAM_KOINLY && prices->count > 0 && prices->currency == nullptr;
 }
 
 static struct priced_row price_row(struct payment_csv *file, const struct payment_csv_row *row)
@@ -177,7 +177,7 @@ static struct priced_row price_row(struct payment_csv *file, const struct paymen
     if (!has_prices(file))
         return priced;
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
-        if (file->labels[coin] != NULL && strcmp(file->labels[coin], row->coin) == 0 &&
+        if (file->labels[coin] != nullptr && strcmp(file->labels[coin], row->coin) == 0 &&
             !lacks_currency(file, coin))
             set_price(file, coin, &priced);
     }
@@ -209,14 +209,14 @@ static size_t write_income(struct payment_csv *file, const void *const *rows, si
                                       .amount_sats = sum.amount_sats,
                                       .coin = sum.coin,
                                       .block = &sum.hash,
-                                      .txid = hash_is_zero(&sum.txid) ? NULL : &sum.txid,
+                                      .txid = hash_is_zero(&sum.txid) ? nullptr : &sum.txid,
                                       .address = sum.address,
                                       .addresses_count = count,
                                       .value = priced.value,
                                       .currency = priced.currency};
     tax_program_add(file->program, &file->csv, &income);
     file->has_sums |= count > 1;
-    file->without_txid += income.txid == NULL;
+    file->without_txid += income.txid == nullptr;
     return count;
 }
 
@@ -238,7 +238,7 @@ static void note_imported_values(struct payment_csv *file, enum coin coin)
         payment_csv_add_note(file,
                              "The values are right only if the currency of your CoinTracking "
                              "account is %s.",
-                             prices->currency != NULL ? prices->currency : "that of the prices");
+                             prices->currency != nullptr ? prices->currency : "that of the prices");
 }
 
 static void note_import(struct payment_csv *file)
@@ -270,7 +270,7 @@ static void note_values(struct payment_csv *file, enum coin coin)
     const struct prices *prices = &file->prices[coin];
     const bool is_sheet = file->csv.form != CSV_PLAIN;
     char advice[100] = "they are older than its first price";
-    if (is_sheet && prices->currency != NULL)
+    if (is_sheet && prices->currency != nullptr)
         payment_csv_add_note(file, "Prices and values of %s are in %s.", file->labels[coin],
                              prices->currency);
     if (file->unpriced[coin] == 0 || !(is_sheet || file->is_of_command))
@@ -339,18 +339,18 @@ void payment_csv_write_rows(struct payment_csv *file, struct buffer *out)
         order[i] = &file->rows[i];
     qsort(order, file->rows_count, sizeof(*order),
           is_import ? compare_rows_by_block : compare_rows);
-    if (file->csv.schema == NULL)
+    if (file->csv.schema == nullptr)
         csv_begin(&file->csv, schema_of(file), out);
     file->csv.out = out;
     for (size_t i = 0; i < file->rows_count;) {
         i += is_import ? write_income(file, order + i, file->rows_count - i)
                        : write_row(file, order[i]);
-        if (file->drain != NULL)
+        if (file->drain != nullptr)
             file->drain(out);
     }
     free(order);
     free(file->rows);
-    file->rows = NULL;
+    file->rows = nullptr;
     file->rows_count = file->rows_capacity = 0;
 }
 

@@ -45,7 +45,7 @@ struct payment_csv {
     const char *labels[COINS_RECORDED_MAX]; // coins that may have prices, named as in the rows
     // If no coin has prices, the file omits the columns price and value.
     struct prices prices[COINS_RECORDED_MAX];
-    void (*drain)(struct buffer *out); // may take the text after each row; NULL: none
+    void (*drain)(struct buffer *out); // may take the text after each row; nullptr: none
     bool is_of_command;                // the notes are for the user of a command
     int64_t mature_at_s;               // when all added payments should be mature; 0: they are
     // The added rows that are not written yet
@@ -61,7 +61,7 @@ struct payment_csv {
     struct old_prices old[COINS_RECORDED_MAX];
 };
 
-// Sets form and program from one of CSV_FORMS or TAX_PROGRAMS; NULL is the default.
+// Sets form and program from one of CSV_FORMS or TAX_PROGRAMS; nullptr is the default.
 void payment_csv_set_format(struct payment_csv *file, const char *word);
 // False if the prices mix currencies in a way that the tax program would misread. Set the format,
 // the labels and the prices first.

@@ -16,7 +16,7 @@
 static const char *const date_names[] = {
     "timeopen", "snappedat", "eventdate", "date*", "datum*", "day", "time*", "opentime", "fecha",
     "data", "dato", "tarih", "дата", "日付*", "日期", "날짜", "tag", "zeitstempel*", "zeitpunkt*",
-    "zeit", NULL};
+    "zeit", nullptr};
 static const char *const price_names[] = {
     // The closing or last price
     "close*", "closing*", "priceclose", "adjclose*", "schluss*", "zuletzt", "letzter", "cloture",
@@ -26,23 +26,23 @@ static const char *const price_names[] = {
     "收盘价", "종가",
     // Any price. The Dutch "slot" is a closing price, but also an English word.
     "price", "price*", "kurs*", "preis*", "slot", "cours", "prix", "precio", "prezzo", "preco",
-    "koers", "prijs", "cena", "pris", "fiyat", "цена", "курс", "価格", "价格", "가격", NULL};
+    "koers", "prijs", "cena", "pris", "fiyat", "цена", "курс", "価格", "价格", "가격", nullptr};
 static const char *const figure_names[] = {
     "marketcap*", "volume*", "totalvolume*", "marktkap*", "capitali*", "umsatz*", "handelsvolum*",
-    "wolumen*", "объем*", "объём*", "出来高", "交易量", "거래량", NULL};
+    "wolumen*", "объем*", "объём*", "出来高", "交易量", "거래량", nullptr};
 // clang-format on
 // These names begin like those of prices, but must not be chosen as the price column.
 static const char *const other_names[] = {
     "closetime*", "closedate*", "priceopen",   "pricehigh", "pricelow",     "pricechange*",
-    "pricedate*", "kursander*", "preisander*", "kursdatum", "schlusszeit*", NULL};
+    "pricedate*", "kursander*", "preisander*", "kursdatum", "schlusszeit*", nullptr};
 
-// Removes the next cell from *remainder, which becomes NULL after the last one.
+// Removes the next cell from *remainder, which becomes nullptr after the last one.
 static struct text_span take_cell(const char **remainder, char separator)
 {
     const char *begin = *remainder, *at = begin;
     for (bool is_quoted = false; *at != '\0' && (is_quoted || *at != separator); at++)
         is_quoted = is_quoted != (*at == '"');
-    *remainder = *at == '\0' ? NULL : at + 1;
+    *remainder = *at == '\0' ? nullptr : at + 1;
     return plain_text_trim_item((struct text_span){begin, (size_t)(at - begin)});
 }
 
@@ -55,15 +55,15 @@ struct text_span price_heading_take_cell(const struct price_heading *heading,
 struct text_span price_heading_cell(const struct price_heading *heading, const char *line,
                                     size_t index)
 {
-    for (; index > 0 && line != NULL; index--)
+    for (; index > 0 && line != nullptr; index--)
         take_cell(&line, heading->separator);
-    return line == NULL ? text_span_of("") : take_cell(&line, heading->separator);
+    return line == nullptr ? text_span_of("") : take_cell(&line, heading->separator);
 }
 
 size_t price_heading_count(const struct price_heading *heading, const char *line, size_t *filled)
 {
     size_t count = 0;
-    for (*filled = 0; line != NULL; count++) {
+    for (*filled = 0; line != nullptr; count++) {
         if (take_cell(&line, heading->separator).size > 0)
             *filled = count + 1;
     }
@@ -101,13 +101,13 @@ static void fold_name(struct text_span cell, char name[NAME_SIZE])
 static size_t find_folded(const char *name, const char *const *names)
 {
     size_t with_currency = SIZE_MAX;
-    for (size_t i = 0; names[i] != NULL; i++) {
+    for (size_t i = 0; names[i] != nullptr; i++) {
         size_t size = strcspn(names[i], "*");
         if (strncmp(name, names[i], size) != 0)
             continue;
         if (names[i][size] == '*' || name[size] == '\0')
             return i;
-        if (currency_of_word(text_span_of(name + size)) != NULL)
+        if (currency_of_word(text_span_of(name + size)) != nullptr)
             with_currency = i;
     }
     return with_currency;
@@ -133,7 +133,7 @@ static bool read_with(const char *line, char separator, struct price_heading *he
 {
     size_t best_date = SIZE_MAX, best_price = SIZE_MAX;
     *heading = (struct price_heading){.separator = separator};
-    for (size_t i = 0; line != NULL && i < COLUMNS_MAX; i++) {
+    for (size_t i = 0; line != nullptr && i < COLUMNS_MAX; i++) {
         struct text_span cell = take_cell(&line, separator);
         size_t date = find_name(cell, date_names);
         size_t price =
@@ -177,7 +177,7 @@ bool price_heading_is_above(const char *line, const char *row, size_t *numbers)
         if (cells <= 2 || cells > names)
             continue;
         take_cell(&row, *separator);
-        for (*numbers = 0; row != NULL;)
+        for (*numbers = 0; row != nullptr;)
             *numbers +=
                 typed_price_read(take_cell(&row, *separator), digits) != TYPED_NUMBER_INVALID;
         return true;
@@ -188,6 +188,6 @@ bool price_heading_is_above(const char *line, const char *row, size_t *numbers)
 bool price_heading_has_other_figures(const char *line)
 {
     const char separator = line[strcspn(line, SEPARATORS)];
-    return find_name(take_cell(&line, separator), date_names) != SIZE_MAX && line != NULL &&
+    return find_name(take_cell(&line, separator), date_names) != SIZE_MAX && line != nullptr &&
            find_name(take_cell(&line, separator), figure_names) != SIZE_MAX;
 }

@@ -27,8 +27,8 @@ bool price_heading_names_price(struct text_span cell);
 // A cell of a line, without its quotes and blanks; empty beyond the last one.
 struct text_span price_heading_cell(const struct price_heading *heading, const char *line,
                                     size_t index);
-// Returns the first cell of *remainder and advances that pointer, which becomes NULL after the last
-// cell.
+// Returns the first cell of *remainder and advances that pointer, which becomes nullptr after the
+// last cell.
 struct text_span price_heading_take_cell(const struct price_heading *heading,
                                          const char **remainder);
 // The number of cells. *filled is set to the number without the empty ones at the end.

@@ -47,7 +47,7 @@ struct reading {
     struct row *rows;
     size_t count, capacity;
     struct price_heading heading; // count 0: none
-    const char *text;             // the latest line of text that is no known heading, or NULL
+    const char *text;             // the latest line of text that is no known heading, or nullptr
     size_t text_line, texts_count;
     struct typed_date date;
     bool awaits_price; // of `date`, which stood alone in its line
@@ -147,7 +147,7 @@ static struct text_span find_price(const char *text, size_t gap)
 static bool has_column(const char *text, size_t gap, struct text_span price)
 {
     const char *comma = memchr(price.at, ',', price.size);
-    if (comma == NULL || memchr(text, ',', gap) == NULL || text[gap - 1] == '"')
+    if (comma == nullptr || memchr(text, ',', gap) == nullptr || text[gap - 1] == '"')
         return false;
     return !is_price(price) || (price.at[0] != '0' && strspn(comma + 1, DIGITS) > 2);
 }
@@ -207,7 +207,7 @@ static bool read_pairs(struct reading *reading, const char *line)
         return fail(reading, text_span_of(line), many_columns);
     if (strspn(at, DIGITS) > 0)
         return fail(reading, word, not_a_date);
-    if (strpbrk(at, DIGITS) != NULL)
+    if (strpbrk(at, DIGITS) != nullptr)
         count_unused(reading, PRICES_TEXT, reading->line);
     return true;
 }
@@ -222,12 +222,12 @@ static bool is_like_row(const char *line)
 {
     const char *digit = strpbrk(line, DIGITS);
     const char *end = line + strlen(line);
-    while (end > line && strchr(BETWEEN, end[-1]) != NULL)
+    while (end > line && strchr(BETWEEN, end[-1]) != nullptr)
         end--;
     const char *last = end;
-    while (last > line && strchr(BETWEEN, last[-1]) == NULL)
+    while (last > line && strchr(BETWEEN, last[-1]) == nullptr)
         last--;
-    return digit != NULL && digit < last &&
+    return digit != nullptr && digit < last &&
            is_price((struct text_span){last, (size_t)(end - last)});
 }
 
@@ -245,7 +245,7 @@ static bool read_text(struct reading *reading, const char *line, struct text_spa
         return fail(reading, text_span_of(line), no_prices);
     reading->text = line;
     reading->text_line = reading->line;
-    if (reading->count > 0 || strpbrk(line, DIGITS) != NULL)
+    if (reading->count > 0 || strpbrk(line, DIGITS) != nullptr)
         count_unused(reading, PRICES_TEXT, reading->line);
     return true;
 }
@@ -275,13 +275,13 @@ static bool read_line(struct reading *reading, const char *line)
         return true;
     if (reading->awaits_price)
         return read_pairs(reading, line);
-    if ((heading->count > 2 || heading->date > 0) && strchr(line, heading->separator) != NULL)
+    if ((heading->count > 2 || heading->date > 0) && strchr(line, heading->separator) != nullptr)
         return read_cells(reading, line);
     if (typed_date_read(first, reading->order, &date) > 0)
         return read_pairs(reading, line);
     bool is_numeric = strspn(first, DIGITS) > 0;
     const struct text_span number = {first, strspn(first, DIGITS ".,")};
-    if (!reading->has_lines && is_price(number) && strpbrk(first + number.size, DIGITS) == NULL)
+    if (!reading->has_lines && is_price(number) && strpbrk(first + number.size, DIGITS) == nullptr)
         return fail(reading, text_span_of(first), unknown_unit);
     return read_text(reading, line,
                      (struct text_span){first, strcspn(first, is_numeric ? BETWEEN : "\t;\"")},
@@ -293,10 +293,11 @@ static bool read_line(struct reading *reading, const char *line)
 // be misread as one price.
 static bool read_line_or_blame_heading(struct reading *reading, const char *row)
 {
-    const char *above = reading->count == 0 && reading->heading.count == 0 ? reading->text : NULL;
+    const char *above =
+        reading->count == 0 && reading->heading.count == 0 ? reading->text : nullptr;
     const bool is_read = read_line(reading, row);
     size_t numbers;
-    if (above == NULL || (is_read && reading->count == 0) ||
+    if (above == nullptr || (is_read && reading->count == 0) ||
         !price_heading_is_above(above, row, &numbers) || numbers < (is_read ? 2 : 1))
         return is_read;
     reading->line = reading->text_line;
@@ -322,7 +323,7 @@ static void settle(struct row *row, const struct row *neighbour)
 {
     if (row->typed.size == 0 || neighbour->typed.size > 0)
         return;
-    double value = strtod(row->price.text, NULL), other = strtod(neighbour->price.text, NULL);
+    double value = strtod(row->price.text, nullptr), other = strtod(neighbour->price.text, nullptr);
     char *point = strchr(row->price.text, '.');
     if (is_near(1000 * value, other))
         memmove(point, point + 1, strlen(point));
@@ -431,7 +432,7 @@ static struct text_span find_only_line(struct text_span lines)
         if (*first != '\0')
             only = text_span_of(first);
     }
-    while (only.size > 0 && strchr(BETWEEN, only.at[only.size - 1]) != NULL)
+    while (only.size > 0 && strchr(BETWEEN, only.at[only.size - 1]) != nullptr)
         only.size--;
     return only;
 }
@@ -501,7 +502,7 @@ const char *prices_at(const struct prices *prices, const struct zone *zone, int6
         else
             high = middle;
     }
-    const struct price *price = low == 0 ? NULL : &prices->items[low - 1];
-    *age_days = price == NULL || time_s < price->end_s ? 0 : (time_s - price->end_s) / DAY_S + 1;
-    return price == NULL ? "" : price->text;
+    const struct price *price = low == 0 ? nullptr : &prices->items[low - 1];
+    *age_days = price == nullptr || time_s < price->end_s ? 0 : (time_s - price->end_s) / DAY_S + 1;
+    return price == nullptr ? "" : price->text;
 }

@@ -27,7 +27,7 @@ struct prices {
     size_t count;
     bool is_utc;
     // The currency that the table or its file name states, and a conflicting second one if it
-    // states two. NULL: none. Only coin_prices_read sets them.
+    // states two. nullptr: none. Only coin_prices_read sets them.
     const char *currency, *other_currency;
     struct {
         size_t count, first_line;

@@ -72,7 +72,7 @@ struct text_table *text_table_new(const char *columns)
 
 void text_table_free(struct text_table *table)
 {
-    if (table == NULL)
+    if (table == nullptr)
         return;
     buffer_clear(&table->texts);
     free(table->cells);
@@ -254,7 +254,7 @@ void text_table_write(const struct text_table *table, const struct text_table_lo
                       struct buffer *out)
 {
     struct layout layout;
-    if (table->cells_count == 0 && look->empty != NULL) {
+    if (table->cells_count == 0 && look->empty != nullptr) {
         write_text(out, look->empty);
         return;
     }

@@ -31,7 +31,7 @@ void text_table_sort(struct text_table *table, size_t column, bool is_reversed);
 struct text_table_look {
     size_t width;      // terminal width, to which wide columns are cut; 0: no limit
     bool has_colours;  // headings are bold
-    const char *empty; // text for a table without rows; NULL: headings only
+    const char *empty; // text for a table without rows; nullptr: headings only
 };
 // Writes headings and rows, one line each.
 void text_table_write(const struct text_table *table, const struct text_table_look *look,

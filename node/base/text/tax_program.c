@@ -13,15 +13,15 @@ struct import_row {
 };
 
 // clang-format off
-#define TEXT_CELL(head, member) COLUMN(head, import_row, member, TEXT, NULL, .null = IF_ZERO)
+#define TEXT_CELL(head, member) COLUMN(head, import_row, member, TEXT, nullptr, .null = IF_ZERO)
 #define VALUE_CELL(head) \
-    COLUMN(head, import_row, income.value, NUMBER, NULL, .null = IF_UNSET, .unit = UNIT_AMOUNT)
+    COLUMN(head, import_row, income.value, NUMBER, nullptr, .null = IF_UNSET, .unit = UNIT_AMOUNT)
 // clang-format on
 
 // The "simple template" in Koinly's article "How to create a custom CSV file with your data".
 static const struct column koinly_columns[] = {
     TEXT_CELL("Koinly Date", date),
-    COLUMN("Amount", import_row, income.amount_sats, SATS, NULL),
+    COLUMN("Amount", import_row, income.amount_sats, SATS, nullptr),
     TEXT_CELL("Currency", income.coin),
     VALUE_CELL("Net Worth Amount"),
     TEXT_CELL("Net Worth Currency", income.currency),
@@ -34,7 +34,7 @@ static const struct schema koinly_schema = SCHEMA(import_row, koinly_columns);
 // CoinTracking's "CSV Import" prescribes the order, so the unused columns stay.
 static const struct column cointracking_columns[] = {
     TEXT_CELL("Type", kind),
-    COLUMN("Buy Amount", import_row, income.amount_sats, SATS, NULL),
+    COLUMN("Buy Amount", import_row, income.amount_sats, SATS, nullptr),
     TEXT_CELL("Buy Currency", income.coin),
     TEXT_CELL("Sell Amount", unused),
     TEXT_CELL("Sell Currency", unused),
@@ -53,7 +53,7 @@ static const struct schema cointracking_schema = SCHEMA(import_row, cointracking
 
 enum tax_program tax_program_find(const char *word)
 {
-    return word == NULL                        ? TAX_PROGRAM_NONE
+    return word == nullptr                     ? TAX_PROGRAM_NONE
            : strcmp(word, "koinly") == 0       ? TAX_PROGRAM_KOINLY
            : strcmp(word, "cointracking") == 0 ? TAX_PROGRAM_COINTRACKING
                                                : TAX_PROGRAM_NONE;
@@ -68,7 +68,7 @@ static void fill_for_koinly(struct import_row *row)
 {
     row->kind = "mining";
     calendar_write_time(row->income.time_s, 0, row->date);
-    if (row->income.txid != NULL)
+    if (row->income.txid != nullptr)
         hash_to_display(row->income.txid, row->id);
 }
 
@@ -80,7 +80,7 @@ static void fill_for_cointracking(struct import_row *row, const struct zone *zon
     row->kind = "Mining";
     row->source = "shoal";
     calendar_write_time(income->time_s, zone_offset(zone, income->time_s), row->date);
-    hash_to_display(income->txid != NULL ? income->txid : income->block, hash);
+    hash_to_display(income->txid != nullptr ? income->txid : income->block, hash);
     snprintf(row->id, sizeof(row->id), "%s-%s", hash,
              income->address + (size > ADDRESS_END_SIZE ? size - ADDRESS_END_SIZE : 0));
 }

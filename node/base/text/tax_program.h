@@ -20,14 +20,14 @@ struct tax_income {
     uint64_t amount_sats;
     const char *coin;
     const struct hash256 *block;
-    const struct hash256 *txid; // NULL: unknown
+    const struct hash256 *txid; // nullptr: unknown
     const char *address;        // the first of the paid addresses
     size_t addresses_count;
     double value;         // NAN: the program uses its own price
     const char *currency; // currency of `value`; "": none, or unknown
 };
 
-// The program for one of TAX_PROGRAMS; none for NULL and other words.
+// The program for one of TAX_PROGRAMS; none for nullptr and other words.
 enum tax_program tax_program_find(const char *word);
 // The columns, for csv_begin.
 const struct schema *tax_program_schema(enum tax_program program);

@@ -24,7 +24,7 @@ static bool take_number(const char **text, size_t digits_min, size_t digits_max,
 
 static bool take_sign(const char **text, const char *signs)
 {
-    if (**text == '\0' || strchr(signs, **text) == NULL)
+    if (**text == '\0' || strchr(signs, **text) == nullptr)
         return false;
     (*text)++;
     return true;

@@ -7,18 +7,18 @@
 #define DIGITS "0123456789"
 
 // Copies the integer digits without their thousands separators. Returns a pointer to the character
-// after them; NULL if a later group does not have three digits.
+// after them; nullptr if a later group does not have three digits.
 static const char *copy_whole(const char *number, char out[TYPED_NUMBER_SIZE])
 {
     size_t size = strspn(number, DIGITS);
     const char *at = number + size;
     const char sign = *at;
     bool has_groups = size >= 1 && size <= 3 && number[0] != '0' && sign != '\0' &&
-                      (sign == ' ' || sign == '\'' || strpbrk(at + 1, ".,") != NULL);
+                      (sign == ' ' || sign == '\'' || strpbrk(at + 1, ".,") != nullptr);
     memcpy(out, number, size);
-    for (; has_groups && *at == sign && strchr(" '.,", sign) != NULL; at += 4, size += 3) {
+    for (; has_groups && *at == sign && strchr(" '.,", sign) != nullptr; at += 4, size += 3) {
         if (strspn(at + 1, DIGITS) != 3)
-            return NULL;
+            return nullptr;
         memcpy(out + size, at + 1, 3);
     }
     out[size] = '\0';
@@ -46,7 +46,7 @@ static bool read_number(const char *number, char out[TYPED_NUMBER_SIZE])
 {
     char digits[TYPED_NUMBER_SIZE];
     const char *at = copy_whole(number, digits);
-    if (at == NULL)
+    if (at == nullptr)
         return false;
     size_t whole = strlen(digits);
     if (*at == '.' || *at == ',') {
@@ -59,7 +59,7 @@ static bool read_number(const char *number, char out[TYPED_NUMBER_SIZE])
         size_t sign = at[1] == '+' || at[1] == '-', size = strspn(at + 1 + sign, DIGITS);
         if (size == 0 || size > 3)
             return false;
-        exponent = strtol(at + 1, NULL, 10);
+        exponent = strtol(at + 1, nullptr, 10);
         at += 1 + sign + size;
     }
     return *at == '\0' && digits[0] != '\0' && write_shifted(digits, (long)whole + exponent, out);
@@ -92,7 +92,7 @@ enum typed_number typed_number_read(struct text_span text, char out[TYPED_NUMBER
         return TYPED_NUMBER_INVALID;
     size_t whole = strspn(number, DIGITS);
     if (whole < 1 || whole > 3 || number[0] == '0' || strlen(number) != whole + 4 ||
-        strchr(".,", number[whole]) == NULL || strspn(number + whole + 1, DIGITS) != 3)
+        strchr(".,", number[whole]) == nullptr || strspn(number + whole + 1, DIGITS) != 3)
         return TYPED_NUMBER_OK;
     return number[whole] == '.' ? TYPED_NUMBER_POINT_UNCLEAR : TYPED_NUMBER_COMMA_UNCLEAR;
 }
@@ -107,9 +107,9 @@ bool typed_number_read_count(struct text_span text, double *count)
     char digits[TYPED_NUMBER_SIZE];
     enum typed_number result = typed_number_read(text, digits);
     if (result == TYPED_NUMBER_INVALID ||
-        (result == TYPED_NUMBER_OK && strchr(digits, '.') != NULL))
+        (result == TYPED_NUMBER_OK && strchr(digits, '.') != nullptr))
         return false;
-    *count = round(strtod(digits, NULL) * (result == TYPED_NUMBER_OK ? 1 : 1000));
+    *count = round(strtod(digits, nullptr) * (result == TYPED_NUMBER_OK ? 1 : 1000));
     return true;
 }
 

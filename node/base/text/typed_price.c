@@ -13,7 +13,7 @@ size_t typed_price_currency_size(struct text_span text)
     struct text_span word = {text.at, 0};
     while (word.size < text.size && isalpha((unsigned char)text.at[word.size]))
         word.size++;
-    if (currency_of_word(word) != NULL) // also in small letters
+    if (currency_of_word(word) != nullptr) // also in small letters
         return word.size;
     size_t letters = 0;
     while (letters < text.size && text.at[letters] >= 'A' && text.at[letters] <= 'Z')
@@ -65,7 +65,7 @@ bool typed_price_currency(struct text_span text, char out[TYPED_CURRENCY_SIZE])
     }
     snprintf(out, TYPED_CURRENCY_SIZE, "%.*s", (int)name.size, name.at);
     const char *code = currency_code(out);
-    if (code != NULL)
+    if (code != nullptr)
         snprintf(out, TYPED_CURRENCY_SIZE, "%s", code);
     return name.size > 0;
 }

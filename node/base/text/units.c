@@ -97,8 +97,8 @@ void units_coins(uint64_t sats, char out[UNITS_TEXT_SIZE])
 static void write_rounded(double value, int digits, int decimals_max, char out[UNITS_TEXT_SIZE])
 {
     snprintf(out, UNITS_TEXT_SIZE, "%.*e", digits - 1, value);
-    long decimals = digits - 1 - strtol(strchr(out, 'e') + 1, NULL, 10);
-    double rounded = decimals < 0 ? strtod(out, NULL) : value;
+    long decimals = digits - 1 - strtol(strchr(out, 'e') + 1, nullptr, 10);
+    double rounded = decimals < 0 ? strtod(out, nullptr) : value;
     snprintf(out, UNITS_TEXT_SIZE, "%.*f", (int)fmax(0, fmin((double)decimals, decimals_max)),
              rounded);
 }
@@ -188,14 +188,14 @@ bool units_parse_hashrate(const char *text, double *hashes_per_second, struct er
 {
     char digits[TYPED_NUMBER_SIZE];
     struct text_span all = plain_text_trim_item(text_span_of(text)), number = all;
-    while (number.size > 0 && strchr("0123456789.,", number.at[number.size - 1]) == NULL)
+    while (number.size > 0 && strchr("0123456789.,", number.at[number.size - 1]) == nullptr)
         number.size--;
     double factor = read_hashrate_unit(
         plain_text_trim((struct text_span){all.at + number.size, all.size - number.size}));
     enum typed_number result = typed_number_read(number, digits);
     if (result == TYPED_NUMBER_COMMA_UNCLEAR)
         return typed_number_refuse(digits, wrong);
-    *hashes_per_second = result == TYPED_NUMBER_INVALID ? 0 : factor * strtod(digits, NULL);
+    *hashes_per_second = result == TYPED_NUMBER_INVALID ? 0 : factor * strtod(digits, nullptr);
     return *hashes_per_second > 0 ||
            error_set(wrong, "must be a number above 0 with its unit, such as 1.2 GH/s or 500T");
 }

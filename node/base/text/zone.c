@@ -28,7 +28,7 @@ struct tzif_block {
 static bool read_block(struct reader *reader, size_t time_size, struct tzif_block *block)
 {
     const uint8_t *head = read_view(reader, 20);
-    if (head == NULL || memcmp(head, "TZif", 4) != 0 || head[4] < '2')
+    if (head == nullptr || memcmp(head, "TZif", 4) != 0 || head[4] < '2')
         return false;
     size_t flags_count = read_u32_be(reader);
     flags_count += read_u32_be(reader);
@@ -83,7 +83,7 @@ static bool read_number(const char **text, int32_t least, int32_t most, int32_t 
     size_t digits = strspn(*text, "0123456789");
     if (digits == 0 || digits > 3)
         return false;
-    *number = (int32_t)strtol(*text, NULL, 10);
+    *number = (int32_t)strtol(*text, nullptr, 10);
     *text += digits;
     return *number >= least && *number <= most;
 }
@@ -182,7 +182,7 @@ static void apply_rules(const struct zone *zone, int64_t seconds, struct zone_ch
 
 int32_t zone_offset(const struct zone *zone, int64_t seconds)
 {
-    if (zone == NULL)
+    if (zone == nullptr)
         return 0;
     struct zone_change latest = {INT64_MIN, zone->offset_s};
     size_t passed = 0;

@@ -36,7 +36,7 @@ void zone_init_fixed(struct zone *zone, int32_t offset_s);
 // invalid or counts leap seconds, which times of blocks do not.
 bool zone_decode(struct zone *zone, const void *data, size_t size);
 
-// How far the zone is ahead of UTC at a time in seconds since 1970. NULL is UTC.
+// How far the zone is ahead of UTC at a time in seconds since 1970. nullptr is UTC.
 int32_t zone_offset(const struct zone *zone, int64_t seconds);
 // The day (calendar.h) of that time in the zone.
 int64_t zone_day(const struct zone *zone, int64_t seconds);

@@ -59,19 +59,19 @@ static struct merge_place days_of(enum coin coin)
                             : (struct merge_place){RECORD_EARLIER_WORK, true, coin};
 }
 
-// Opens the work of a store, and turns its whole log into remainders (work_records.h). NULL after a
-// failure.
+// Opens the work of a store, and turns its whole log into remainders (work_records.h). nullptr
+// after a failure.
 static struct work_days *open_days(struct pool_merge *merge, const struct env *env,
                                    struct store *store)
 {
     if (merge->result != POOL_MERGE_OK)
-        return NULL;
+        return nullptr;
     struct work_days *days = work_days_new(env, store);
-    if (days == NULL) {
+    if (days == nullptr) {
         merge->result = POOL_MERGE_READ_FAILED;
-        return NULL;
+        return nullptr;
     }
-    for (struct work_address *address = TAILQ_FIRST(&days->table.all); address != NULL;
+    for (struct work_address *address = TAILQ_FIRST(&days->table.all); address != nullptr;
          address = TAILQ_NEXT(address, in_all))
         work_days_close_days(days, address);
     return days;
@@ -81,7 +81,7 @@ static struct work_days *open_days(struct pool_merge *merge, const struct env *e
 static void settle_own(struct pool_merge *merge, const struct env *env)
 {
     struct work_days *days = open_days(merge, env, merge->to);
-    while (days != NULL && merge->result == POOL_MERGE_OK &&
+    while (days != nullptr && merge->result == POOL_MERGE_OK &&
            !work_records_is_settled(days->records)) {
         if (!work_records_settle(days->records))
             merge->result = POOL_MERGE_READ_FAILED;
@@ -125,7 +125,7 @@ static bool merge_day(void *context, struct bytes_view key, struct bytes_view va
         subtract(&more, &day);
     work_list_add(&day, &more);
     buffer_reset(&record);
-    work_list_encode(&day, (struct bytes_view){NULL, 0}, mark, &record);
+    work_list_encode(&day, (struct bytes_view){nullptr, 0}, mark, &record);
     if (more.count > 0)
         pool_merge_put(days->merge, days_of(days->coin.to), key, buffer_view(&record));
     buffer_clear(&record);
@@ -167,7 +167,7 @@ void miners_merge(struct pool_merge *merge, const struct env *env, bool is_separ
 {
     settle_own(merge, env);
     struct days_merge days = {.merge = merge, .earlier = open_days(merge, env, merge->from)};
-    if (days.earlier == NULL)
+    if (days.earlier == nullptr)
         return;
     days.adds = is_separate && begin_adding(merge);
     pool_merge_kind(merge, RECORD_WORK_ADDED);

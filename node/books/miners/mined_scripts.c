@@ -35,5 +35,5 @@ bool mined_scripts_load(struct mined_scripts *scripts, struct store *store)
 bool mined_scripts_has(const struct mined_scripts *scripts, const struct script *script)
 {
     return scripts->count > 0 && bsearch(script->bytes, scripts->items, scripts->count,
-                                         MINED_PREFIX_SIZE, compare) != NULL;
+                                         MINED_PREFIX_SIZE, compare) != nullptr;
 }

@@ -61,9 +61,9 @@ struct miner_book *miner_book_new(const struct miner_book_options *options, stru
     TAILQ_INIT(&book->idle_groups);
     TAILQ_INIT(&book->idle_guest_groups);
     TAILQ_INIT(&book->idle_guests);
-    if (book->days == NULL || !miner_book_load(book, now)) {
+    if (book->days == nullptr || !miner_book_load(book, now)) {
         discard(book); // an incomplete book must not be saved
-        return NULL;
+        return nullptr;
     }
     miner_book_order_groups(book);
     miner_book_derive_hours(book, now);
@@ -102,7 +102,7 @@ static void keep_groups(struct miner_book *book, size_t visits, struct now now)
 {
     for (; visits > 0; visits--) {
         struct payout_group *group = book->groups[book->groups_round.next++ % book->groups_count];
-        for (size_t i = 0; group->best != NULL && i < group->best->count; i++)
+        for (size_t i = 0; group->best != nullptr && i < group->best->count; i++)
             group->is_changed |= correct_time(book, &group->best->items[i].at, now);
         if (correct_times(book, &group->seen_at, &group->tally, now) || group->is_changed)
             miner_book_keep_group(book, group, now);
@@ -128,7 +128,7 @@ static void keep_some(struct miner_book *book, struct worker_walk walk, size_t c
 
 static bool has_share_of(const struct best_shares *list, const char *worker)
 {
-    for (size_t i = 0; list != NULL && i < list->count; i++) {
+    for (size_t i = 0; list != nullptr && i < list->count; i++) {
         if (strcmp(list->items[i].worker, worker) == 0)
             return true;
     }
@@ -141,21 +141,21 @@ void group_drop_best(const struct miner_book *book, struct payout_group *group,
 {
     struct best_shares *old = group->best;
     struct worker_walk walk = worker_order_walk(&group->workers, 0);
-    group->best = NULL;
+    group->best = nullptr;
     group->best_bar = 0;
-    for (size_t i = 0; old != NULL && i < old->count; i++) {
+    for (size_t i = 0; old != nullptr && i < old->count; i++) {
         const struct best_share *share = &old->items[i];
         const struct worker *finder = miner_book_worker(book, &group->payout, share->worker);
-        if (finder == NULL || (finder != dropped && !finder->is_removed))
+        if (finder == nullptr || (finder != dropped && !finder->is_removed))
             group_add_best(group, share->difficulty, share->at, share->worker);
     }
-    for (const struct worker *worker; (worker = worker_order_next(&walk)) != NULL;) {
+    for (const struct worker *worker; (worker = worker_order_next(&walk)) != nullptr;) {
         const struct tally *tally = &worker->tally;
         if (!worker->is_removed && !has_share_of(old, worker->entry->name))
             group_add_best(group, tally->best_difficulty, tally->best_at, worker->entry->name);
     }
     const struct best_share best =
-        group->best != NULL ? group->best->items[0] : (struct best_share){};
+        group->best != nullptr ? group->best->items[0] : (struct best_share){};
     group->tally.best_difficulty = best.difficulty;
     group->tally.best_at = best.at;
     free(old);
@@ -166,18 +166,18 @@ void miner_book_reset_best(struct miner_book *book, const struct script *payout,
                            struct now now)
 {
     struct payout_group *group = miner_book_group(book, payout);
-    const struct worker *named = name == NULL ? NULL : miner_book_worker(book, payout, name);
-    if (group == NULL || (name != NULL && named == NULL))
+    const struct worker *named = name == nullptr ? nullptr : miner_book_worker(book, payout, name);
+    if (group == nullptr || (name != nullptr && named == nullptr))
         return;
     struct worker_walk walk = worker_order_walk(&group->workers, 0);
-    for (struct worker *worker; (worker = worker_order_next(&walk)) != NULL;) {
-        if (named != NULL && worker != named)
+    for (struct worker *worker; (worker = worker_order_next(&walk)) != nullptr;) {
+        if (named != nullptr && worker != named)
             continue;
         worker->tally.best_difficulty = 0;
         worker->tally.best_at.ms = 0;
         worker->is_changed = true;
     }
-    if (named == NULL && group->best != NULL)
+    if (named == nullptr && group->best != nullptr)
         group->best->count = 0;
     group_drop_best(book, group, named);
     keep_some(book, worker_order_walk(&group->workers, 0), group->workers.count, now);
@@ -230,7 +230,7 @@ void miner_book_add_outage(struct miner_book *book, int64_t jump_ms, struct now 
 {
     struct rate *whole = &book->whole->tally.rate;
     struct worker_walk walk = worker_order_walk(&book->workers, 0);
-    for (struct worker *worker; (worker = worker_order_next(&walk)) != NULL;)
+    for (struct worker *worker; (worker = worker_order_next(&walk)) != nullptr;)
         age_tally(book, &worker->tally, jump_ms, now);
     for (size_t i = 0; i < book->groups_count; i++) {
         struct payout_group *group = book->groups[i];
@@ -274,7 +274,7 @@ void miner_book_save(struct miner_book *book, struct now now)
     work_days_save(book->days);
     for (size_t i = 0; i < book->groups_count; i++)
         book->groups[i]->is_changed |= book->groups[i]->has_new_figures;
-    for (struct worker *worker; (worker = worker_order_next(&walk)) != NULL;)
+    for (struct worker *worker; (worker = worker_order_next(&walk)) != nullptr;)
         worker->is_changed |= worker->has_new_figures;
     keep_groups(book, book->groups_count, now);
     keep_workers(book, book->workers.count, now);
@@ -301,7 +301,7 @@ bool miner_book_shorten_log(struct miner_book *book)
 
 void miner_book_free(struct miner_book *book, struct now now)
 {
-    if (book == NULL)
+    if (book == nullptr)
         return;
     miner_book_save(book, now);
     discard(book);

@@ -36,9 +36,9 @@ struct miner_book_options {
     bool loads_mined_scripts; // miner_book_has_mined needs them
 };
 
-// Loads the saved book. env, store and clock are borrowed. NULL if the store cannot be read.
+// Loads the saved book. env, store and clock are borrowed. nullptr if the store cannot be read.
 struct miner_book *miner_book_new(const struct miner_book_options *options, struct now now);
-// Saves all changes. NULL is allowed.
+// Saves all changes. nullptr is allowed.
 void miner_book_free(struct miner_book *book, struct now now);
 // The daily work for statements. The book owns it, adds shares to it, and ticks and saves it.
 struct work_days *miner_book_days(struct miner_book *book);
@@ -57,14 +57,15 @@ void miner_book_sent_away(struct miner_book *book, struct channel_id channel, st
 // difficulty. 0 if unknown.
 double miner_book_speed(const struct miner_book *book, struct channel_id channel);
 void miner_book_set_speed(struct miner_book *book, struct channel_id channel, double hashrate);
-// Removes an absent worker, or with the name NULL all absent workers of the address. Returns their
-// number. If there are many, later ticks finish the removal.
+// Removes an absent worker, or with the name nullptr all absent workers of the address. Returns
+// their number. If there are many, later ticks finish the removal.
 size_t miner_book_remove(struct miner_book *book, const struct script *payout, const char *name,
                          struct now now);
 // All removals are on disk once the store has this put (store_flush); UINT64_MAX while one is under
 // way.
 uint64_t miner_book_removal_sequence(const struct miner_book *book);
-// Forgets the best share of a worker, or with a NULL name those of the address and all its workers.
+// Forgets the best share of a worker, or with a nullptr name those of the address and all its
+// workers.
 void miner_book_reset_best(struct miner_book *book, const struct script *payout, const char *name,
                            struct now now);
 // The clock has jumped forward soon after the start, so the node was off for that much longer.
@@ -185,7 +186,7 @@ bool miner_book_find(const struct miner_book *book, const struct script *payout,
 bool miner_book_has_mined(const struct miner_book *book, const struct script *payout);
 // Likewise, but false if all that work is known to have had an auxiliary address.
 bool miner_book_has_mined_without_aux(const struct miner_book *book, const struct script *payout);
-// The best shares of an address; with NULL those of all addresses.
+// The best shares of an address; with nullptr those of all addresses.
 void miner_book_best_shares(const struct miner_book *book, const struct script *payout,
                             struct best_shares *best);
 // Fractions of a hashrate, from 0 to 1, according to how each worker's time was divided at its last
@@ -196,8 +197,8 @@ struct miner_parts {
     double foreign;   // for a fall-back pool, in a split or not
     double solo;      // at this node or at a fall-back pool
 };
-// payout: NULL for all addresses. With WORKERS_COUNTED_AHEAD workers or more, the result is the one
-// that miner_book_tick computed a few seconds ago.
+// payout: nullptr for all addresses. With WORKERS_COUNTED_AHEAD workers or more, the result is the
+// one that miner_book_tick computed a few seconds ago.
 struct miner_parts miner_book_parts(const struct miner_book *book, const struct script *payout,
                                     enum rate_span span, struct now now);
 bool miner_book_find_worker(const struct miner_book *book, const struct script *payout,
@@ -228,7 +229,8 @@ struct worker_place {
 #define WORKER_LINES_MAX 512
 // Fills in the lines of the next workers, and moves the place. Returns their number, which is below
 // WORKER_LINES_MAX only at the end. A walk finds each worker that stays in the book exactly once,
-// in the order of names; numbers in names are compared as numbers. payout: NULL for all addresses.
+// in the order of names; numbers in names are compared as numbers. payout: nullptr for all
+// addresses.
 size_t miner_book_next_lines(const struct miner_book *book, const struct script *payout,
                              struct worker_place *place, struct now now,
                              struct worker_line lines[WORKER_LINES_MAX]);
@@ -236,8 +238,8 @@ typedef void worker_found(void *context, const struct script *payout, const stru
 // As miner_book_next_lines, but visits whole workers of all addresses, `most` at a time.
 size_t miner_book_next_workers(const struct miner_book *book, struct worker_place *place,
                                size_t most, worker_found *found, void *context);
-// Numbers of workers by state. payout: NULL for all addresses. With WORKERS_COUNTED_AHEAD workers
-// or more, a change of state caused by time alone can take a few seconds to show.
+// Numbers of workers by state. payout: nullptr for all addresses. With WORKERS_COUNTED_AHEAD
+// workers or more, a change of state caused by time alone can take a few seconds to show.
 #define WORKERS_COUNTED_AHEAD 2048
 struct worker_counts miner_book_count_workers(const struct miner_book *book,
                                               const struct script *payout, struct now now);
@@ -250,10 +252,10 @@ struct activity_counts miner_book_count_own(const struct miner_book *book, struc
 struct miner_span {
     enum miner_history history;
     struct now now;
-    const char *worker; // NULL: all workers of the address
+    const char *worker; // nullptr: all workers of the address
 };
 // Visits the periods of the span up to now, oldest first, including those without shares. The
-// newest is still running. payout: NULL for all addresses together. Day and week come from the
+// newest is still running. payout: nullptr for all addresses together. Day and week come from the
 // store. False if a read is pending: periods without shares in memory then have no passed_s.
 bool miner_book_each_stretch(const struct miner_book *book, const struct script *payout,
                              const struct miner_span *span,

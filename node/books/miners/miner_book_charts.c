@@ -37,23 +37,23 @@ void group_count_in_hour(const struct miner_book *book, struct payout_group *gro
     hour_add(&book->whole->hour, number, share);
 }
 
-// Fills in the query's remaining fields and reads the chart into `steps`. worker: NULL for the
+// Fills in the query's remaining fields and reads the chart into `steps`. worker: nullptr for the
 // whole group. False if a read of the store is pending.
 static bool read_chart(const struct miner_book *book, const struct payout_group *group,
                        const struct worker *worker, struct chart_query query, struct bucket *steps)
 {
-    const struct steps *logged = worker != NULL         ? worker->entry->periods
+    const struct steps *logged = worker != nullptr      ? worker->entry->periods
                                  : group == book->whole ? book->days->periods
                                                         : group->address->periods;
     struct steps *periods = steps_copy(logged, 0, UINT32_MAX);
     if (group != book->whole)
         work_chart_add(&periods,
-                       worker != NULL ? &worker->entry->unlogged : &group->address->unlogged);
+                       worker != nullptr ? &worker->entry->unlogged : &group->address->unlogged);
     for (size_t i = 0; group == book->whole && i < book->groups_count; i++)
         work_chart_add(&periods, &book->groups[i]->address->unlogged);
-    query.owner = stored_key_of(&group->payout, worker == NULL ? NULL : worker->entry->name);
+    query.owner = stored_key_of(&group->payout, worker == nullptr ? nullptr : worker->entry->name);
     query.periods = periods;
-    query.first_day = worker == NULL ? 0 : worker->first_day;
+    query.first_day = worker == nullptr ? 0 : worker->first_day;
     query.hashes_per_difficulty = book->options.hashes_per_difficulty;
     bool is_read = work_chart_read(book->options.store, &query, steps);
     free(periods);
@@ -87,10 +87,11 @@ bool miner_book_each_stretch(const struct miner_book *book, const struct script 
                              void *context)
 {
     const struct payout_group *group =
-        payout == NULL ? book->whole : miner_book_group(book, payout);
+        payout == nullptr ? book->whole : miner_book_group(book, payout);
     const struct worker *worker =
-        span->worker == NULL ? NULL : miner_book_worker(book, payout, span->worker);
-    if (group == NULL || book->groups_count == 0 || (span->worker != NULL && worker == NULL))
+        span->worker == nullptr ? nullptr : miner_book_worker(book, payout, span->worker);
+    if (group == nullptr || book->groups_count == 0 ||
+        (span->worker != nullptr && worker == nullptr))
         return true;
     bool is_hour = span->history == MINER_HOUR, is_week = span->history == MINER_WEEK;
     int64_t length_s = is_hour ? HOUR_STEP_S : is_week ? 3600 : WORK_PERIOD_S;
@@ -117,7 +118,7 @@ bool miner_book_each_stretch(const struct miner_book *book, const struct script 
             .rejected = (uint32_t)steps[i].rejected,
         };
         if (is_read || stretch.accepted + stretch.rejected > 0)
-            stretch.passed_s = passed_seconds(worker == NULL ? &group->tally : &worker->tally,
+            stretch.passed_s = passed_seconds(worker == nullptr ? &group->tally : &worker->tally,
                                               &stretch, span->now);
         visit(context, &stretch);
     }
@@ -128,12 +129,12 @@ struct miner_times miner_book_times(const struct miner_book *book, const struct 
                                     const struct miner_span *span)
 {
     const struct payout_group *group =
-        payout == NULL ? book->whole : miner_book_group(book, payout);
+        payout == nullptr ? book->whole : miner_book_group(book, payout);
     const struct worker *worker =
-        span->worker == NULL ? NULL : miner_book_worker(book, payout, span->worker);
-    if (group == NULL || book->groups_count == 0)
+        span->worker == nullptr ? nullptr : miner_book_worker(book, payout, span->worker);
+    if (group == nullptr || book->groups_count == 0)
         return (struct miner_times){};
-    const struct tally *tally = worker == NULL ? &group->tally : &worker->tally;
+    const struct tally *tally = worker == nullptr ? &group->tally : &worker->tally;
     int64_t share_ms = tally->share_at.ms;
     for (size_t i = 0; group == book->whole && i < book->groups_count; i++) {
         if (book->groups[i]->tally.share_at.ms > share_ms)
@@ -158,7 +159,8 @@ static void derive_hour(const struct miner_book *book, struct payout_group *grou
     struct bucket periods[HOUR_PERIODS + 1] = {};
     const struct chart_query query = {.first = first * HOUR_STEP_S / WORK_PERIOD_S,
                                       .count = HOUR_PERIODS + 1};
-    if (first < 0 || last_s < first * HOUR_STEP_S || !read_chart(book, group, NULL, query, periods))
+    if (first < 0 || last_s < first * HOUR_STEP_S ||
+        !read_chart(book, group, nullptr, query, periods))
         return;
     group->hour.number = (uint32_t)(first + HOUR_STEPS - 1);
     for (int64_t i = 0; i < HOUR_STEPS; i++) {

@@ -17,7 +17,8 @@ static void count(struct miner_book *book, const struct worker *worker, size_t c
 void worker_enter_counts(struct miner_book *book, const struct worker *worker)
 {
     count(book, worker, 1);
-    if (worker->group->parts == NULL && worker->group->workers.count >= WORKERS_COUNTED_AHEAD / 2)
+    if (worker->group->parts == nullptr &&
+        worker->group->workers.count >= WORKERS_COUNTED_AHEAD / 2)
         worker->group->parts = memory_new(1, sizeof(struct summed_parts));
 }
 
@@ -62,7 +63,7 @@ static void add_parts(struct miner_parts *sums, const struct worker *worker, dou
 
 static void finish_parts(struct payout_group *group)
 {
-    for (size_t span = 0; group->parts != NULL && span < RATE_SPANS; span++) {
+    for (size_t span = 0; group->parts != nullptr && span < RATE_SPANS; span++) {
         group->parts->last[span] = group->parts->next[span];
         group->parts->next[span] = (struct miner_parts){.pool = 0};
     }
@@ -71,13 +72,13 @@ static void finish_parts(struct payout_group *group)
 void miner_book_recount(struct miner_book *book, size_t visits, struct now now)
 {
     struct worker_walk walk = worker_order_walk(&book->workers, book->counts_round.next);
-    for (struct worker *worker; visits > 0 && (worker = worker_order_next(&walk)) != NULL;
+    for (struct worker *worker; visits > 0 && (worker = worker_order_next(&walk)) != nullptr;
          visits--) {
         book->counts_round.next++;
         worker_recount(book, worker, now);
         for (int span = 0; book->whole->divided_count > 0 && span < RATE_SPANS; span++) {
             double hashrate = rate_get(&worker->tally.rate, (enum rate_span)span, now.mono);
-            if (worker->group->parts != NULL)
+            if (worker->group->parts != nullptr)
                 add_parts(&worker->group->parts->next[span], worker, hashrate);
             add_parts(&book->whole->parts->next[span], worker, hashrate);
         }
@@ -94,16 +95,16 @@ struct miner_parts miner_book_parts(const struct miner_book *book, const struct 
                                     enum rate_span span, struct now now)
 {
     const struct payout_group *group =
-        payout == NULL ? book->whole : miner_book_group(book, payout);
-    if (group == NULL || group->divided_count == 0)
+        payout == nullptr ? book->whole : miner_book_group(book, payout);
+    if (group == nullptr || group->divided_count == 0)
         return (struct miner_parts){.pool = 1};
     struct worker_walk walk =
-        worker_order_walk(payout == NULL ? &book->workers : &group->workers, 0);
+        worker_order_walk(payout == nullptr ? &book->workers : &group->workers, 0);
     struct miner_parts sums = {.pool = 0};
     if (walk.order->count >= WORKERS_COUNTED_AHEAD) {
         sums = group->parts->last[span];
     } else {
-        for (const struct worker *worker; (worker = worker_order_next(&walk)) != NULL;)
+        for (const struct worker *worker; (worker = worker_order_next(&walk)) != nullptr;)
             add_parts(&sums, worker, rate_get(&worker->tally.rate, span, now.mono));
     }
     double all = sums.pool + sums.solo_here + sums.foreign;
@@ -117,15 +118,15 @@ struct worker_counts miner_book_count_workers(const struct miner_book *book,
                                               const struct script *payout, struct now now)
 {
     const struct payout_group *group =
-        payout == NULL ? book->whole : miner_book_group(book, payout);
+        payout == nullptr ? book->whole : miner_book_group(book, payout);
     struct worker_counts counts = {};
-    if (group == NULL)
+    if (group == nullptr)
         return counts;
     if (book->workers.count >= WORKERS_COUNTED_AHEAD)
         return group->counts;
     struct worker_walk walk =
-        worker_order_walk(payout == NULL ? &book->workers : &group->workers, 0);
-    for (const struct worker *worker; (worker = worker_order_next(&walk)) != NULL;)
+        worker_order_walk(payout == nullptr ? &book->workers : &group->workers, 0);
+    for (const struct worker *worker; (worker = worker_order_next(&walk)) != nullptr;)
         counts.of[worker_state_of(worker, now)]++;
     return counts;
 }
@@ -136,7 +137,7 @@ struct activity_counts miner_book_count_own(const struct miner_book *book, struc
     if (book->workers.count >= WORKERS_COUNTED_AHEAD)
         return book->activities;
     struct worker_walk walk = worker_order_walk(&book->workers, 0);
-    for (const struct worker *worker; (worker = worker_order_next(&walk)) != NULL;)
+    for (const struct worker *worker; (worker = worker_order_next(&walk)) != nullptr;)
         counts.of[own_activity(worker, worker_state_of(worker, now), now)]++;
     return counts;
 }

@@ -7,7 +7,7 @@
 struct payout_group *miner_book_group(const struct miner_book *book, const struct script *payout)
 {
     const struct work_address *address = work_table_find_address(&book->days->table, payout);
-    return address == NULL ? NULL : address->group;
+    return address == nullptr ? nullptr : address->group;
 }
 
 struct payout_group *group_new(struct now now)
@@ -60,15 +60,15 @@ void group_set_origin(struct miner_book *book, struct payout_group *group, enum 
 // Its miners go on mining, without statistics.
 static void release_guest_group(struct miner_book *book, struct now now)
 {
-    const struct payout_group *least = NULL;
+    const struct payout_group *least = nullptr;
     for (size_t i = 0; i < book->groups_count; i++) {
         const struct payout_group *group = book->groups[i];
         if (group->origin == ORIGIN_GUEST && !group->is_evicted &&
-            (least == NULL || group->tally.work_accepted < least->tally.work_accepted))
+            (least == nullptr || group->tally.work_accepted < least->tally.work_accepted))
             least = group;
     }
     const struct session_owner *owner;
-    for (size_t cursor = 0; (owner = map_next(book->sessions, &cursor)) != NULL;) {
+    for (size_t cursor = 0; (owner = map_next(book->sessions, &cursor)) != nullptr;) {
         if (owner->group == least)
             miner_book_gone(book, owner->channel, now);
     }
@@ -102,7 +102,7 @@ static void evict_in_steps(struct miner_book *book, struct payout_group *group, 
     group->is_changed = group->has_new_figures = false;
     book->evicted_count++;
     miner_book_drop_group(book, group);
-    miner_book_remove(book, &group->payout, NULL, now);
+    miner_book_remove(book, &group->payout, nullptr, now);
 }
 
 bool miner_book_forget_some(struct miner_book *book)
@@ -123,11 +123,11 @@ static bool forget_idlest_group(struct miner_book *book, enum miner_origin origi
         TAILQ_EMPTY(&book->idle_guest_groups))
         release_guest_group(book, now);
     struct payout_group *group = TAILQ_FIRST(&book->idle_guest_groups);
-    if (group == NULL && origin != ORIGIN_GUEST) {
+    if (group == nullptr && origin != ORIGIN_GUEST) {
         group = TAILQ_FIRST(&book->idle_groups);
-        miner_book_left_out(book, group == NULL ? now.wall : group->seen_at, now);
+        miner_book_left_out(book, group == nullptr ? now.wall : group->seen_at, now);
     }
-    if (group == NULL)
+    if (group == nullptr)
         return false;
     if (group->workers.count > FORGOTTEN_AT_ONCE)
         evict_in_steps(book, group, now);
@@ -143,7 +143,7 @@ struct payout_group *miner_book_add_group(struct miner_book *book, const struct 
     bool is_full = book->groups_count - book->evicted_count >= most ||
                    (origin == ORIGIN_GUEST && book->guest_groups_count >= most / 2);
     if (is_full && !forget_idlest_group(book, origin, now))
-        return NULL;
+        return nullptr;
     struct payout_group *group = group_new(now);
     group->payout = *payout;
     if (book->groups_count == 0) // the time before the first miner does not count as idle
@@ -163,12 +163,13 @@ struct payout_group *miner_book_claim_group(struct miner_book *book, const struc
                                             enum miner_origin origin, struct now now)
 {
     struct payout_group *group = miner_book_group(book, payout);
-    bool takes_origin = group == NULL || (group->origin != ORIGIN_OWNER && group->origin != origin);
-    if (group == NULL)
+    bool takes_origin =
+        group == nullptr || (group->origin != ORIGIN_OWNER && group->origin != origin);
+    if (group == nullptr)
         group = miner_book_add_group(book, payout, origin, now);
     // An address that returns during its eviction needs a place again.
-    if (group == NULL || (group->is_evicted && !forget_idlest_group(book, origin, now)))
-        return NULL;
+    if (group == nullptr || (group->is_evicted && !forget_idlest_group(book, origin, now)))
+        return nullptr;
     group->is_changed |= group->is_evicted || takes_origin;
     if (group->is_evicted) {
         group->is_evicted = false;

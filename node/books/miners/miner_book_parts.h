@@ -27,7 +27,7 @@ enum worker_visit { VISIT_AWAITED, VISIT_WORKED, VISIT_LEFT_IDLE };
 struct tally {
     struct rate rate;
     // Shares are counted by verdict in small counters. When one overflows, tally_count moves its
-    // value to `carried`, which is NULL until then.
+    // value to `carried`, which is nullptr until then.
     uint32_t accepted;
     uint16_t rejected[STRATUM_VERDICTS_COUNT - 1];
     uint64_t *carried;
@@ -37,7 +37,7 @@ struct tally {
 
 static inline uint64_t tally_shares(const struct tally *tally, size_t verdict)
 {
-    return (tally->carried == NULL ? 0 : tally->carried[verdict]) +
+    return (tally->carried == nullptr ? 0 : tally->carried[verdict]) +
            (verdict == STRATUM_ACCEPTED ? tally->accepted : tally->rejected[verdict - 1]);
 }
 
@@ -103,8 +103,8 @@ struct worker {
     // The hashrate of one device; several can mine under one name. A share changes only the members
     // above this one.
     double speed;
-    struct worker_links *links; // NULL while it needs none
-    struct worker_host *host;   // NULL if the IP address is unknown or local
+    struct worker_links *links; // nullptr while it needs none
+    struct worker_host *host;   // nullptr if the IP address is unknown or local
     union {
         LIST_ENTRY(worker) neighbor; // in one list of its host
         // While the book loads, this tells which rows of the log its figures include (work_log.h).
@@ -139,12 +139,12 @@ struct payout_group {
     bool is_changed, has_new_figures; // as in struct worker
     // A share must exceed this difficulty to enter `best`. The copy saves most shares a cache miss.
     double best_bar;
-    struct best_shares *best; // NULL until the first accepted share
+    struct best_shares *best; // nullptr until the first accepted share
     uint64_t mark;            // as in struct worker
     struct worker_counts counts;
     size_t divided_count; // workers with time for solo mining or for a fall-back pool
     // `last` has the hashrates that the last round of counts has summed, and `next` the sums of the
-    // current round. The pointer is NULL until the group has many workers.
+    // current round. The pointer is nullptr until the group has many workers.
     struct summed_parts {
         struct miner_parts last[RATE_SPANS], next[RATE_SPANS];
     } *parts;
@@ -195,7 +195,7 @@ struct session_owner {
     struct payout_group *group;
     bool has_aux_address;
     bool has_share; // an accepted one
-    // It is NULL if the book had no room, or if a guest uses the name of one of the owner's
+    // It is nullptr if the book had no room, or if a guest uses the name of one of the owner's
     // workers.
     struct worker *worker;
     // This copy of worker->entry lets a share prefetch both at the same time.
@@ -216,13 +216,13 @@ void miner_book_see(const struct miner_book *book, struct wall_time *seen_at, st
 // miner_book_groups.c
 struct payout_group *group_new(struct now now);
 void group_free(struct payout_group *group);
-// Adds an address. At the limit it drops an idle one, or returns NULL if there is none.
+// Adds an address. At the limit it drops an idle one, or returns nullptr if there is none.
 struct payout_group *miner_book_add_group(struct miner_book *book, const struct script *payout,
                                           enum miner_origin origin, struct now now);
 struct payout_group *miner_book_group(const struct miner_book *book, const struct script *payout);
 void group_set_origin(struct miner_book *book, struct payout_group *group,
                       enum miner_origin origin);
-// Finds or adds the group for a login. Returns NULL if there is no room.
+// Finds or adds the group for a login. Returns nullptr if there is no room.
 struct payout_group *miner_book_claim_group(struct miner_book *book, const struct script *payout,
                                             enum miner_origin origin, struct now now);
 void group_set_connections(struct miner_book *book, struct payout_group *group, uint32_t count,
@@ -233,15 +233,15 @@ bool miner_book_forget_some(struct miner_book *book);
 void miner_book_order_groups(struct miner_book *book);
 
 // miner_book_sessions.c
-// Zeroes the unused bytes of the field, so that equal facts have equal bytes. A NULL text changes
-// nothing.
+// Zeroes the unused bytes of the field, so that equal facts have equal bytes. A nullptr text
+// changes nothing.
 void worker_facts_set_text(char *field, size_t size, const char *text);
 
 // miner_book_shares.c
 void tally_count(struct tally *tally, size_t verdict, uint64_t shares);
 void group_add_best(struct payout_group *group, double difficulty, struct wall_time at,
                     const char *worker);
-// Drops the address's best shares of its removed workers, and of `dropped` unless that is NULL.
+// Drops the address's best shares of its removed workers, and of `dropped` unless that is nullptr.
 void group_drop_best(const struct miner_book *book, struct payout_group *group,
                      const struct worker *dropped);
 // True if a connected worker has had no accepted share for longer than luck explains.
@@ -252,8 +252,8 @@ struct mono_time worker_worked_at(const struct worker *worker);
 bool worker_is_overdue(const struct worker *worker, struct now now);
 
 // miner_book_workers.c
-// The worker of this name for the shares of a session, which is added if `may_add`. NULL if there
-// is no room, or if the session must not count for it.
+// The worker of this name for the shares of a session, which is added if `may_add`. nullptr if
+// there is no room, or if the session must not count for it.
 struct worker *group_claim_worker(struct miner_book *book, const struct session_owner *owner,
                                   const char *name, bool may_add, struct now now);
 void worker_set_origin(struct miner_book *book, struct worker *worker, enum miner_origin origin);
@@ -261,7 +261,7 @@ struct worker *miner_book_worker(const struct miner_book *book, const struct scr
                                  const char *name);
 // Notes that the worker mines from now on. The pause before does not count for its pace.
 void worker_begin(struct worker *worker, struct now now);
-// These count one connection more or less. `address` has its IP address and port, or is NULL.
+// These count one connection more or less. `address` has its IP address and port, or is nullptr.
 void worker_arrive(struct miner_book *book, struct worker *worker, const char *address,
                    struct now now);
 void worker_leave(struct miner_book *book, struct worker *worker, struct now now);
@@ -301,7 +301,7 @@ void worker_recount(struct miner_book *book, struct worker *worker, struct now n
 void miner_book_recount(struct miner_book *book, size_t visits, struct now now);
 
 // miner_book_log.c
-// Creates the book's log of work, with an empty table. Returns NULL if the store cannot be read.
+// Creates the book's log of work, with an empty table. Returns nullptr if the store cannot be read.
 struct work_days *miner_book_open_days(struct miner_book *book);
 
 // miner_book_charts.c

@@ -7,7 +7,7 @@
 
 void worker_facts_set_text(char *field, size_t size, const char *text)
 {
-    if (text == NULL || strcmp(field, text) == 0)
+    if (text == nullptr || strcmp(field, text) == 0)
         return;
     memset(field, 0, size);
     snprintf(field, size, "%s", text);
@@ -16,11 +16,12 @@ void worker_facts_set_text(char *field, size_t size, const char *text)
 void miner_book_connected(struct miner_book *book, const struct stratum_session_view *session,
                           struct now now)
 {
-    if (session->payout == NULL || map_find_number(book->sessions, session->channel.number) != NULL)
+    if (session->payout == nullptr ||
+        map_find_number(book->sessions, session->channel.number) != nullptr)
         return;
     enum miner_origin origin = session->is_guest ? ORIGIN_GUEST : ORIGIN_OWNER;
     struct payout_group *group = miner_book_claim_group(book, session->payout, origin, now);
-    if (group == NULL)
+    if (group == nullptr)
         return;
     struct session_owner *owner = memory_new(1, sizeof(*owner));
     *owner = (struct session_owner){.channel = session->channel, .group = group, .origin = origin};
@@ -29,9 +30,9 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
     team_from_text(session->team, strlen(session->team), &owner->team);
     map_set_number(book->sessions, session->channel.number, owner);
     group_set_connections(book, group, group->connections + 1, now);
-    owner->has_aux_address = session->aux_payout != NULL;
+    owner->has_aux_address = session->aux_payout != nullptr;
     group->aux_connections += owner->has_aux_address;
-    if (worker == NULL)
+    if (worker == nullptr)
         return;
     owner->entry = worker->entry;
     // Reconnecting without a share does not end a worker's silence.
@@ -69,7 +70,7 @@ static void end_session(struct miner_book *book, struct channel_id channel, bool
                         struct now now)
 {
     struct session_owner *owner = map_remove_number(book->sessions, channel.number);
-    if (owner == NULL)
+    if (owner == nullptr)
         return;
     owner->group->aux_connections -= owner->has_aux_address;
     group_set_connections(book, owner->group, owner->group->connections - 1, now);
@@ -79,7 +80,7 @@ static void end_session(struct miner_book *book, struct channel_id channel, bool
         worker_leave_proxy(worker);
         worker_recount(book, worker, now);
     }
-    if (owner->worker != NULL) {
+    if (owner->worker != nullptr) {
         note_departure(book, owner->worker, is_sent_away, now);
         worker_leave(book, owner->worker, now);
     }
@@ -99,13 +100,13 @@ void miner_book_sent_away(struct miner_book *book, struct channel_id channel, st
 double miner_book_speed(const struct miner_book *book, struct channel_id channel)
 {
     const struct session_owner *owner = map_find_number(book->sessions, channel.number);
-    return owner != NULL && owner->worker != NULL ? owner->worker->speed : 0;
+    return owner != nullptr && owner->worker != nullptr ? owner->worker->speed : 0;
 }
 
 void miner_book_set_speed(struct miner_book *book, struct channel_id channel, double hashrate)
 {
     struct session_owner *owner = map_find_number(book->sessions, channel.number);
-    if (owner == NULL || owner->worker == NULL)
+    if (owner == nullptr || owner->worker == nullptr)
         return;
     owner->worker->is_changed |= owner->worker->speed <= 0;
     owner->worker->has_new_figures = true;

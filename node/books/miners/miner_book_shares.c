@@ -13,7 +13,7 @@ void tally_count(struct tally *tally, size_t verdict, uint64_t shares)
     bool is_good = verdict == STRATUM_ACCEPTED;
     uint64_t sum = shares + (is_good ? tally->accepted : tally->rejected[verdict - 1]);
     if (sum > (is_good ? UINT32_MAX : UINT16_MAX)) {
-        if (tally->carried == NULL)
+        if (tally->carried == nullptr)
             tally->carried = memory_new(STRATUM_VERDICTS_COUNT, sizeof(*tally->carried));
         tally->carried[verdict] += sum;
         sum = 0;
@@ -99,7 +99,7 @@ static void note_facts(struct miner_book *book, const struct session_owner *owne
 {
     const struct worker *own = owner->worker;
     const struct worker_facts *known = worker->facts;
-    if (worker == own && !known->is_sent_away && checked->ignored_options == NULL &&
+    if (worker == own && !known->is_sent_away && checked->ignored_options == nullptr &&
         known->solo_percent == checked->solo_percent &&
         known->split_percent == checked->split_percent &&
         worker->foreign_percent == (float)checked->foreign_percent)
@@ -107,7 +107,7 @@ static void note_facts(struct miner_book *book, const struct session_owner *owne
     struct worker_facts facts = *worker->facts;
     if (worker != own) {
         facts.team = owner->team;
-        if (facts.device[0] == '\0' && own != NULL)
+        if (facts.device[0] == '\0' && own != nullptr)
             memcpy(facts.device, own->facts->device, sizeof(facts.device));
     }
     facts.solo_percent = checked->solo_percent;
@@ -152,23 +152,23 @@ static void worker_add(const struct miner_book *book, struct worker *worker,
     note_work(worker, now);
 }
 
-// Returns the worker that the share names, or NULL. A proxy's connection carries the shares of
+// Returns the worker that the share names, or nullptr. A proxy's connection carries the shares of
 // many.
 static struct worker *worker_of_share(struct miner_book *book, struct session_owner *owner,
                                       const struct stratum_checked_share *checked, struct now now)
 {
     // One of the owner's miners has taken the name since this guest logged in.
-    if (owner->worker != NULL && owner->worker->origin != owner->origin) {
+    if (owner->worker != nullptr && owner->worker->origin != owner->origin) {
         worker_leave(book, owner->worker, now);
-        owner->worker = NULL;
+        owner->worker = nullptr;
     }
     struct worker *own = owner->worker;
-    if (own != NULL && strncmp(own->entry->name, checked->worker, LIMIT_WORKER_NAME) == 0)
+    if (own != nullptr && strncmp(own->entry->name, checked->worker, LIMIT_WORKER_NAME) == 0)
         return own;
     // Clients can invent names: create a worker only for accepted work.
     struct worker *worker =
         group_claim_worker(book, owner, checked->worker, checked->verdict == STRATUM_ACCEPTED, now);
-    if (worker != NULL)
+    if (worker != nullptr)
         worker_join_proxy(book, worker, owner, now);
     return worker;
 }
@@ -180,7 +180,7 @@ void group_add_best(struct payout_group *group, double difficulty, struct wall_t
         return;
     struct best_share share = {.difficulty = difficulty, .at = at};
     snprintf(share.worker, sizeof(share.worker), "%s", worker);
-    if (group->best == NULL)
+    if (group->best == nullptr)
         group->best = memory_new(1, sizeof(*group->best));
     best_shares_add(group->best, &share);
     group->best_bar = group->best->bar;
@@ -238,30 +238,30 @@ bool miner_book_checked(struct miner_book *book, const struct stratum_checked_sh
     bool is_good = checked->verdict == STRATUM_ACCEPTED;
     double hashes = checked->difficulty * book->options.hashes_per_difficulty;
     work_days_see_time(book->days, now);
-    if (owner != NULL && owner->worker != NULL) {
+    if (owner != nullptr && owner->worker != nullptr) {
         memory_prefetch(&owner->group->address, offsetof(struct payout_group, best) -
                                                     offsetof(struct payout_group, address));
         memory_prefetch(owner->worker, offsetof(struct worker, speed));
         memory_prefetch(owner->entry, sizeof(struct work_entry) + 1);
         memory_prefetch(owner->group->address, offsetof(struct work_address, names));
     }
-    if (owner != NULL && is_good)
+    if (owner != nullptr && is_good)
         note_aux_work(book, owner, now);
-    if (owner != NULL)
+    if (owner != nullptr)
         group_add(book, owner->group, checked, hashes, now);
-    else if (is_good && checked->payout != NULL && !checked->is_guest &&
+    else if (is_good && checked->payout != nullptr && !checked->is_guest &&
              book->groups_count >= book->options.addresses_max)
         miner_book_left_out(book, now.wall, now); // the login may have been months ago
-    struct worker *worker = owner == NULL ? NULL : worker_of_share(book, owner, checked, now);
+    struct worker *worker = owner == nullptr ? nullptr : worker_of_share(book, owner, checked, now);
     // Statements leave out work for a fall-back pool, because that pool pays for it.
-    if (is_good && checked->payout != NULL && checked->is_own)
-        work_days_add_at(book->days, worker == NULL ? NULL : worker->entry, checked, now);
-    if (worker != NULL) {
+    if (is_good && checked->payout != nullptr && checked->is_own)
+        work_days_add_at(book->days, worker == nullptr ? nullptr : worker->entry, checked, now);
+    if (worker != nullptr) {
         worker_add(book, worker, checked, hashes, now);
         note_facts(book, owner, worker, checked, hashes);
         worker_recount(book, worker, now);
     }
-    if (owner != NULL && owner->worker != NULL && is_good)
+    if (owner != nullptr && owner->worker != nullptr && is_good)
         note_work(owner->worker, now); // a proxy may not mine itself
-    return owner != NULL && is_good && note_share(book, owner, now);
+    return owner != nullptr && is_good && note_share(book, owner, now);
 }

@@ -113,7 +113,8 @@ static uint32_t address_fields(struct codec *codec, struct payout_group *group,
         released_rings_fields(codec, rings, true);
         codec_u32(codec, "workers", &workers);
     }
-    struct best_shares best = group->best == NULL ? (struct best_shares){.count = 0} : *group->best;
+    struct best_shares best =
+        group->best == nullptr ? (struct best_shares){.count = 0} : *group->best;
     // The records of earlier releases end here, or continue with their workers.
     if (workers == 0 && continues(codec))
         best_shares_fields(codec, &best);
@@ -216,7 +217,7 @@ void miner_book_keep_group(const struct miner_book *book, struct payout_group *g
     struct buffer out = BUFFER_ON_STACK(RECORD_SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &out);
     head_fields(&codec, ADDRESS_VERSION, &shape);
-    address_fields(&codec, group, shape, NULL, now);
+    address_fields(&codec, group, shape, nullptr, now);
     origin_field(&codec, group->origin);
     address_end_fields(&codec, group);
     put(book, RECORD_ADDRESS, group_key(group), &out);
@@ -284,7 +285,7 @@ static void encode_rings(struct released_rings *rings, struct buffer *out)
 static void put_rings(const struct miner_book *book, const struct payout_group *group,
                       struct buffer *rings)
 {
-    const struct stored_key key = stored_key_of(&group->payout, NULL);
+    const struct stored_key key = stored_key_of(&group->payout, nullptr);
     put(book, RECORD_WORKER_HISTORY, (struct bytes_view){key.bytes, key.size}, rings);
     buffer_clear(rings);
 }
@@ -294,7 +295,7 @@ static void derive_best(struct payout_group *group)
 {
     const char *name = "";
     struct worker_walk walk = worker_order_walk(&group->workers, 0);
-    for (const struct worker *worker; (worker = worker_order_next(&walk)) != NULL;) {
+    for (const struct worker *worker; (worker = worker_order_next(&walk)) != nullptr;) {
         if (worker->tally.best_difficulty >= group->tally.best_difficulty)
             name = worker->entry->name;
     }
@@ -309,7 +310,7 @@ static void migrate(struct book_load *load)
     struct miner_book *book = load->book;
     struct worker_walk walk = worker_order_walk(&book->workers, 0);
     for (struct worker *worker;
-         load->has_old_records && (worker = worker_order_next(&walk)) != NULL;)
+         load->has_old_records && (worker = worker_order_next(&walk)) != nullptr;)
         miner_book_keep_worker(book, worker, load->now);
     if (!load->has_new_records && load->sum.of[0].newest > 0) {
         struct buffer sum;
@@ -319,7 +320,7 @@ static void migrate(struct book_load *load)
         put_rings(book, book->whole, &sum);
     }
     for (size_t i = 0; i < book->groups_count; i++) {
-        if (book->groups[i]->best == NULL)
+        if (book->groups[i]->best == nullptr)
             derive_best(book->groups[i]);
         if (load->rings[i].size == 0)
             continue;
@@ -347,7 +348,7 @@ static void load_old_workers(struct codec *codec, struct book_load *load,
     free(skipped.tally.carried);
     for (uint32_t i = 0; i < count; i++) {
         codec_text(codec, "name", name, sizeof(name));
-        if (!codec_is_ok(codec) || miner_book_worker(load->book, &group->payout, name) != NULL)
+        if (!codec_is_ok(codec) || miner_book_worker(load->book, &group->payout, name) != nullptr)
             return;
         struct worker *worker = group_load_worker(load->book, group, name, load->now);
         struct worker_facts facts = *worker->facts;
@@ -398,12 +399,12 @@ static bool load_figures(void *context, struct bytes_view key, struct bytes_view
     struct script payout;
     char name[MINER_NAME_SIZE];
     if (!read_worker_key(key, &payout, name) || !head_fields(&codec, FIGURES_VERSION, &shape) ||
-        miner_book_worker(book, &payout, name) != NULL)
+        miner_book_worker(book, &payout, name) != nullptr)
         return true;
     struct payout_group *group = miner_book_group(book, &payout);
-    if (group == NULL && book->groups_count < book->options.addresses_max)
+    if (group == nullptr && book->groups_count < book->options.addresses_max)
         group = miner_book_add_group(book, &payout, ORIGIN_UNKNOWN, load->now);
-    if (group == NULL)
+    if (group == nullptr)
         return true;
     struct worker *worker = group_load_worker(book, group, name, load->now);
     struct worker_facts facts = *worker->facts;
@@ -421,8 +422,8 @@ static bool load_aux_only(void *context, struct bytes_view key, struct bytes_vie
     struct script payout;
     struct payout_group *group = script_from_bytes(&payout, key.data, key.size)
                                      ? miner_book_group(load->book, &payout)
-                                     : NULL;
-    if (group != NULL)
+                                     : nullptr;
+    if (group != nullptr)
         group->has_only_aux_work = true;
     return true;
 }

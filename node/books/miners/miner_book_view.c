@@ -63,34 +63,35 @@ bool miner_book_find(const struct miner_book *book, const struct script *payout,
                      struct miner_view *view)
 {
     const struct payout_group *group = miner_book_group(book, payout);
-    if (group != NULL)
+    if (group != nullptr)
         view_group(group, now, view);
-    return group != NULL;
+    return group != nullptr;
 }
 
 // The tally adds the work that had not reached the statements by the start.
 bool miner_book_has_mined(const struct miner_book *book, const struct script *payout)
 {
     const struct payout_group *group = miner_book_group(book, payout);
-    return (group != NULL && group->tally.work_accepted > 0) ||
+    return (group != nullptr && group->tally.work_accepted > 0) ||
            mined_scripts_has(&book->mined_scripts, payout);
 }
 
 bool miner_book_has_mined_without_aux(const struct miner_book *book, const struct script *payout)
 {
     const struct payout_group *group = miner_book_group(book, payout);
-    return (group == NULL || !group->has_only_aux_work) && miner_book_has_mined(book, payout);
+    return (group == nullptr || !group->has_only_aux_work) && miner_book_has_mined(book, payout);
 }
 
 void miner_book_best_shares(const struct miner_book *book, const struct script *payout,
                             struct best_shares *best)
 {
-    const struct payout_group *group = payout == NULL ? NULL : miner_book_group(book, payout);
-    *best = group != NULL && group->best != NULL ? *group->best : (struct best_shares){.count = 0};
-    for (size_t i = 0; payout == NULL && i < book->groups_count; i++) {
+    const struct payout_group *group = payout == nullptr ? nullptr : miner_book_group(book, payout);
+    *best = group != nullptr && group->best != nullptr ? *group->best
+                                                       : (struct best_shares){.count = 0};
+    for (size_t i = 0; payout == nullptr && i < book->groups_count; i++) {
         const struct best_shares *part = book->groups[i]->best;
-        for (size_t n = 0; part != NULL && n < part->count && part->items[n].difficulty > best->bar;
-             n++) {
+        for (size_t n = 0;
+             part != nullptr && n < part->count && part->items[n].difficulty > best->bar; n++) {
             struct best_share share = part->items[n];
             share.payout = &book->groups[i]->payout;
             best_shares_add(best, &share);
@@ -212,9 +213,9 @@ bool miner_book_find_worker(const struct miner_book *book, const struct script *
                             const char *name, struct now now, struct worker_view *view)
 {
     const struct worker *worker = miner_book_worker(book, payout, name);
-    if (worker != NULL)
+    if (worker != nullptr)
         miner_book_view_worker(worker, now, view);
-    return worker != NULL;
+    return worker != nullptr;
 }
 
 // Walks the workers after this place, in the order of their names.
@@ -229,16 +230,16 @@ size_t miner_book_next_workers(const struct miner_book *book, struct worker_plac
                                size_t most, worker_found *found, void *context)
 {
     struct worker_walk walk = walk_from(&book->workers, place);
-    const struct worker *worker, *last = NULL;
+    const struct worker *worker, *last = nullptr;
     size_t count = 0;
     // A walk prefetches only each worker's state. This second walk runs ahead and prefetches the
     // other members.
     struct worker_walk scout = walk;
     for (size_t i = 0; i < WORKERS_AHEAD / 2; i++)
         worker_order_next(&scout);
-    for (; count < most && (worker = worker_order_next(&walk)) != NULL; count++) {
+    for (; count < most && (worker = worker_order_next(&walk)) != nullptr; count++) {
         const struct worker *ahead = worker_order_next(&scout);
-        if (ahead != NULL) {
+        if (ahead != nullptr) {
             memory_prefetch(&ahead->tally, sizeof(ahead->tally));
             memory_prefetch(&ahead->pace.trend, sizeof(ahead->pace.trend));
             memory_prefetch(ahead->entry->name, 1);
@@ -246,7 +247,7 @@ size_t miner_book_next_workers(const struct miner_book *book, struct worker_plac
         found(context, &worker->group->payout, worker);
         last = worker;
     }
-    if (last != NULL) {
+    if (last != nullptr) {
         place->payout = last->group->payout;
         memcpy(place->name, last->entry->name, strlen(last->entry->name) + 1);
     }
@@ -257,13 +258,13 @@ size_t miner_book_next_lines(const struct miner_book *book, const struct script 
                              struct worker_place *place, struct now now,
                              struct worker_line lines[WORKER_LINES_MAX])
 {
-    const struct payout_group *group = payout == NULL ? NULL : miner_book_group(book, payout);
-    if (payout != NULL && group == NULL)
+    const struct payout_group *group = payout == nullptr ? nullptr : miner_book_group(book, payout);
+    if (payout != nullptr && group == nullptr)
         return 0;
-    struct worker_walk walk = walk_from(group == NULL ? &book->workers : &group->workers, place);
+    struct worker_walk walk = walk_from(group == nullptr ? &book->workers : &group->workers, place);
     const struct worker *worker;
     size_t i = 0;
-    for (; i < WORKER_LINES_MAX && (worker = worker_order_next(&walk)) != NULL; i++) {
+    for (; i < WORKER_LINES_MAX && (worker = worker_order_next(&walk)) != nullptr; i++) {
         struct wall_time since;
         enum worker_state state = find_state(worker, now, &since);
         lines[i] = (struct worker_line){.worker = worker,

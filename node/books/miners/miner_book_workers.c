@@ -11,7 +11,7 @@
 
 static void open_links(struct worker *worker)
 {
-    if (worker->links == NULL)
+    if (worker->links == nullptr)
         worker->links = memory_new(1, sizeof(*worker->links));
 }
 
@@ -20,7 +20,7 @@ static void release_links(struct worker *worker)
     if (worker->connections == 0 || worker->is_proxied)
         return;
     free(worker->links);
-    worker->links = NULL;
+    worker->links = nullptr;
 }
 
 static void idle_add(struct miner_book *book, struct worker *worker)
@@ -56,7 +56,7 @@ void worker_set_origin(struct miner_book *book, struct worker *worker, enum mine
 
 static void neighbor_add(struct worker *worker)
 {
-    if (worker->host == NULL)
+    if (worker->host == nullptr)
         return;
     struct worker_list *list =
         worker->connections > 0 ? &worker->host->present : &worker->host->absent;
@@ -65,24 +65,24 @@ static void neighbor_add(struct worker *worker)
 
 static void neighbor_remove(const struct worker *worker)
 {
-    if (worker->host != NULL)
+    if (worker->host != nullptr)
         LIST_REMOVE(worker, neighbor);
 }
 
-// Finds or adds the host for a connection's IP address. Returns NULL for loopback, because many
+// Finds or adds the host for a connection's IP address. Returns nullptr for loopback, because many
 // miners can share that address.
 static struct worker_host *get_host(struct miner_book *book, const struct worker *worker,
                                     const char *address)
 {
-    const char *port = address == NULL ? NULL : strrchr(address, ':');
+    const char *port = address == nullptr ? nullptr : strrchr(address, ':');
     char text[MINER_NAME_SIZE];
-    if (port == NULL || strncmp(address, "127.", 4) == 0 || strncmp(address, "[::1]", 5) == 0)
-        return NULL;
+    if (port == nullptr || strncmp(address, "127.", 4) == 0 || strncmp(address, "[::1]", 5) == 0)
+        return nullptr;
     snprintf(text, sizeof(text), "%.*s", (int)(port - address), address);
     const struct stored_key bytes = stored_key_of(&worker->group->payout, text);
     uint64_t key = map_number_of(book->hosts, bytes.bytes, bytes.size);
     struct worker_host *host = map_find_number(book->hosts, key);
-    if (host != NULL)
+    if (host != nullptr)
         return host;
     host = memory_new(1, sizeof(*host));
     host->key = key;
@@ -92,7 +92,7 @@ static struct worker_host *get_host(struct miner_book *book, const struct worker
 
 static void release_host(struct miner_book *book, struct worker_host *host)
 {
-    if (host == NULL || !LIST_EMPTY(&host->present) || !LIST_EMPTY(&host->absent))
+    if (host == nullptr || !LIST_EMPTY(&host->present) || !LIST_EMPTY(&host->absent))
         return;
     map_remove_number(book->hosts, host->key);
     free(host);
@@ -102,8 +102,9 @@ struct worker *miner_book_worker(const struct miner_book *book, const struct scr
                                  const char *name)
 {
     const struct work_address *address = work_table_find_address(&book->days->table, payout);
-    const struct work_entry *entry = address == NULL ? NULL : work_address_find(address, name);
-    return entry == NULL ? NULL : entry->worker;
+    const struct work_entry *entry =
+        address == nullptr ? nullptr : work_address_find(address, name);
+    return entry == nullptr ? nullptr : entry->worker;
 }
 
 void worker_begin(struct worker *worker, struct now now)
@@ -114,7 +115,7 @@ void worker_begin(struct worker *worker, struct now now)
 
 static void worker_free(struct miner_book *book, struct worker *worker)
 {
-    worker_facts_set(book->facts, &worker->facts, NULL);
+    worker_facts_set(book->facts, &worker->facts, nullptr);
     free(worker->tally.carried);
     free(worker->links);
     free(worker);
@@ -161,20 +162,20 @@ size_t miner_book_remove(struct miner_book *book, const struct script *payout, c
                          struct now now)
 {
     struct payout_group *group = miner_book_group(book, payout);
-    const struct worker *named = name == NULL ? NULL : miner_book_worker(book, payout, name);
+    const struct worker *named = name == nullptr ? nullptr : miner_book_worker(book, payout, name);
     size_t removed = 0;
-    if (group == NULL)
+    if (group == nullptr)
         return 0;
     struct worker_walk walk = worker_order_walk(&group->workers, 0);
-    for (struct worker *worker; (worker = worker_order_next(&walk)) != NULL;) {
-        if ((name != NULL && worker != named) || worker_connections(worker, now) > 0)
+    for (struct worker *worker; (worker = worker_order_next(&walk)) != nullptr;) {
+        if ((name != nullptr && worker != named) || worker_connections(worker, now) > 0)
             continue;
         book->removed_count += worker->is_removed ? 0 : 1;
         worker->is_removed = true;
         removed++;
     }
     if (removed > 0 && !group->is_evicted) {
-        group_drop_best(book, group, NULL);
+        group_drop_best(book, group, nullptr);
         miner_book_keep_group(book, group, now);
     }
     miner_book_forget_removed(book);
@@ -192,15 +193,15 @@ static bool forget_idlest_guest(struct miner_book *book)
 // Takes one connected guest's worker from its sessions, which then count only for their address.
 static void release_guest(struct miner_book *book, struct now now)
 {
-    struct worker *guest = NULL;
+    struct worker *guest = nullptr;
     struct session_owner *owner;
-    for (size_t cursor = 0; (owner = map_next(book->sessions, &cursor)) != NULL;) {
-        if (guest == NULL && owner->worker != NULL && owner->worker->origin == ORIGIN_GUEST)
+    for (size_t cursor = 0; (owner = map_next(book->sessions, &cursor)) != nullptr;) {
+        if (guest == nullptr && owner->worker != nullptr && owner->worker->origin == ORIGIN_GUEST)
             guest = owner->worker;
-        if (guest == NULL || owner->worker != guest)
+        if (guest == nullptr || owner->worker != guest)
             continue;
         bool is_last = guest->connections == 1;
-        owner->worker = NULL;
+        owner->worker = nullptr;
         worker_leave(book, guest, now); // may free the worker with its last connection
         if (is_last)
             return;
@@ -211,11 +212,11 @@ static void release_guest(struct miner_book *book, struct now now)
 // abandoned address makes room for its new one, and invented names displace mostly each other.
 static struct worker *find_idlest(const struct miner_book *book, struct now now)
 {
-    struct worker *idlest = NULL;
+    struct worker *idlest = nullptr;
     double most = 0;
     for (size_t i = 0; i < book->groups_count; i++) {
         struct worker *worker = TAILQ_FIRST(&book->groups[i]->idle);
-        if (worker == NULL)
+        if (worker == nullptr)
             continue;
         double idle_ms = fmax((double)now.wall.ms - (double)worker->seen_at.ms, 1);
         double weight = idle_ms * (double)book->groups[i]->workers.count;
@@ -234,10 +235,10 @@ static bool make_room(struct miner_book *book, struct now now)
     if (book->workers.count < book->options.workers_max || forget_idlest_guest(book))
         return true;
     struct worker *idlest = find_idlest(book, now);
-    miner_book_left_out(book, idlest == NULL ? now.wall : idlest->seen_at, now);
-    if (idlest != NULL)
+    miner_book_left_out(book, idlest == nullptr ? now.wall : idlest->seen_at, now);
+    if (idlest != nullptr)
         worker_forget(book, idlest);
-    return idlest != NULL;
+    return idlest != nullptr;
 }
 
 struct worker *group_load_worker(struct miner_book *book, struct payout_group *group,
@@ -291,26 +292,26 @@ struct worker *group_claim_worker(struct miner_book *book, const struct session_
                                   const char *name, bool may_add, struct now now)
 {
     struct worker *worker = miner_book_worker(book, &owner->group->payout, name);
-    if (worker == NULL && may_add && find_room(book, owner->origin, now)) {
+    if (worker == nullptr && may_add && find_room(book, owner->origin, now)) {
         restart_unused_rates(owner->group, now);
         worker = group_load_worker(book, owner->group, name, now);
         work_days_see_time(book->days, now);
         worker->first_day = (uint16_t)(book->days->merge.period / CHART_DAY_STEPS);
     }
-    if (worker == NULL || (owner->origin == ORIGIN_GUEST && is_reserved(worker, now)))
-        return NULL;
+    if (worker == nullptr || (owner->origin == ORIGIN_GUEST && is_reserved(worker, now)))
+        return nullptr;
     worker->is_changed |= worker->origin != owner->origin; // also true for a new worker
     worker_set_origin(book, worker, owner->origin);
     return worker;
 }
 
-// Returns the list's only worker that was seen after `since`; NULL if there are none or several.
+// Returns the list's only worker that was seen after `since`; nullptr if there are none or several.
 static struct worker *only_one(const struct worker_list *list, struct wall_time since)
 {
     struct worker *first = LIST_FIRST(list);
-    const struct worker *second = first == NULL ? NULL : LIST_NEXT(first, neighbor);
-    bool is_alone = second == NULL || second->seen_at.ms <= since.ms;
-    return first != NULL && first->seen_at.ms > since.ms && is_alone ? first : NULL;
+    const struct worker *second = first == nullptr ? nullptr : LIST_NEXT(first, neighbor);
+    bool is_alone = second == nullptr || second->seen_at.ms <= since.ms;
+    return first != nullptr && first->seen_at.ms > since.ms && is_alone ? first : nullptr;
 }
 
 // A renamed device comes back as a new worker from the same IP address. Its old name would count as
@@ -318,11 +319,11 @@ static struct worker *only_one(const struct worker_list *list, struct wall_time 
 // names.
 static void forget_renamed(struct miner_book *book, const struct worker_host *host, struct now now)
 {
-    if (host == NULL)
+    if (host == nullptr)
         return;
     const struct worker *fresh = only_one(&host->present, (struct wall_time){INT64_MIN});
     struct worker *old = only_one(&host->absent, (struct wall_time){now.wall.ms - WORKER_AWAY_MS});
-    if (fresh != NULL && old != NULL && old->origin == fresh->origin &&
+    if (fresh != nullptr && old != nullptr && old->origin == fresh->origin &&
         strcmp(old->facts->device, fresh->facts->device) == 0 &&
         fresh->tally.rate.started.ms >= old->silent_since.ms)
         worker_forget(book, old);
@@ -334,7 +335,7 @@ void miner_book_forget_inactive(struct miner_book *book, struct now now)
     size_t left = FORGOTTEN_AT_ONCE;
     for (size_t i = 0; i < book->groups_count; i++) {
         struct worker *idlest = TAILQ_FIRST(&book->groups[i]->idle);
-        for (; left > 0 && idlest != NULL && idlest->seen_at.ms <= limit_ms; left--) {
+        for (; left > 0 && idlest != nullptr && idlest->seen_at.ms <= limit_ms; left--) {
             worker_forget(book, idlest);
             idlest = TAILQ_FIRST(&book->groups[i]->idle);
         }
@@ -430,7 +431,7 @@ void miner_book_settle(struct miner_book *book, struct now now)
 void miner_book_clear_workers(struct miner_book *book)
 {
     struct worker_walk walk = worker_order_walk(&book->workers, 0);
-    for (struct worker *worker; (worker = worker_order_next(&walk)) != NULL;)
+    for (struct worker *worker; (worker = worker_order_next(&walk)) != nullptr;)
         worker_free(book, worker);
     worker_order_clear(&book->workers);
 }

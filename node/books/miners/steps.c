@@ -44,7 +44,7 @@ void bucket_fields(struct codec *codec, struct bucket *bucket)
 struct steps_walk steps_walk(const struct steps *list)
 {
     static const struct steps empty = {.size = 0};
-    list = list == NULL ? &empty : list;
+    list = list == nullptr ? &empty : list;
     return (struct steps_walk){codec_reader(CODEC_PACKED, list->bytes, list->size),
                                .number = list->newest};
 }
@@ -79,7 +79,7 @@ static bool add_in_place(struct steps *list, uint32_t number, struct bucket more
 {
     enum { DISTANCE, ACCEPTED, REJECTED, WORK, SHORT_MAX = 0xfc };
     float work;
-    if (list == NULL || list->newest != number || list->bytes[DISTANCE] != 0 ||
+    if (list == nullptr || list->newest != number || list->bytes[DISTANCE] != 0 ||
         list->bytes[ACCEPTED] + more.accepted > SHORT_MAX ||
         list->bytes[REJECTED] + more.rejected > SHORT_MAX ||
         __BYTE_ORDER__ != __ORDER_LITTLE_ENDIAN__)
@@ -114,7 +114,7 @@ void steps_add(struct steps **list, uint32_t number, struct bucket more)
     if (has_next && walk.number < number)
         write_step(&out, number - walk.number, walk.bucket);
     size_t remainder = walk.codec.in.left, grown = at + out.size + remainder;
-    if (*list == NULL || room_for(grown) > room_for(size))
+    if (*list == nullptr || room_for(grown) > room_for(size))
         *list = memory_resize(*list, 1, room_for(grown));
     memmove((*list)->bytes + at + out.size, (*list)->bytes + size - remainder, remainder);
     memcpy((*list)->bytes + at, bytes, out.size);
@@ -137,9 +137,9 @@ struct steps *steps_copy(const struct steps *list, uint32_t first, uint32_t last
             begin = end;
         }
     }
-    if (list == NULL || begin == end)
-        return NULL;
-    struct steps *copy = memory_resize(NULL, 1, room_for(end - begin));
+    if (list == nullptr || begin == end)
+        return nullptr;
+    struct steps *copy = memory_resize(nullptr, 1, room_for(end - begin));
     copy->newest = newest;
     copy->size = (uint16_t)(end - begin);
     memcpy(copy->bytes, list->bytes + begin, end - begin);

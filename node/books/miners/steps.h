@@ -13,7 +13,7 @@ struct bucket {
 void bucket_add(struct bucket *sum, struct bucket more);
 void bucket_fields(struct codec *codec, struct bucket *bucket);
 
-// NULL is an empty list; release it with free().
+// nullptr is an empty list; release it with free().
 struct steps;
 void steps_add(struct steps **list, uint32_t number, struct bucket more);
 // A new list with the steps from `first` to `last`.

@@ -22,10 +22,10 @@ struct chart_key {
 
 struct stored_key stored_key_of(const struct script *payout, const char *name)
 {
-    size_t size = name == NULL ? 1 : strnlen(name, LIMIT_WORKER_NAME);
+    size_t size = name == nullptr ? 1 : strnlen(name, LIMIT_WORKER_NAME);
     struct stored_key key = {{payout->size}, 1 + (size_t)payout->size + size};
     memcpy(key.bytes + 1, payout->bytes, payout->size);
-    memcpy(key.bytes + 1 + payout->size, name == NULL ? "" : name, size);
+    memcpy(key.bytes + 1 + payout->size, name == nullptr ? "" : name, size);
     return key;
 }
 

@@ -19,8 +19,8 @@
 #define HOUR_PERIODS         (3600 / WORK_PERIOD_S)
 #define WORKER_KEY_SIZE_MAX  (1 + SCRIPT_SIZE_MAX + LIMIT_WORKER_NAME)
 
-// size of script || script || name. For a whole address the name is NULL, and stored as a zero; the
-// node is the address with an empty script.
+// size of script || script || name. For a whole address the name is nullptr, and stored as a zero;
+// the node is the address with an empty script.
 struct stored_key {
     uint8_t bytes[WORKER_KEY_SIZE_MAX];
     size_t size;

@@ -47,7 +47,7 @@ static struct work_entry *entry_at(const struct work_address *address, size_t in
 
 static void add_to_chart(struct work_entry *entry, const struct work_sum *sum)
 {
-    if (entry->worker != NULL)
+    if (entry->worker != nullptr)
         work_chart_add(&entry->periods, sum);
 }
 
@@ -198,23 +198,23 @@ static void remove_idlest(struct work_days *days)
     work_table_remove(&days->table, idlest);
 }
 
-// The entry whose row in the statement gets the share; NULL if a guest gets no statement.
+// The entry whose row in the statement gets the share; nullptr if a guest gets no statement.
 static struct work_entry *find_row(struct work_days *days,
                                    const struct stratum_checked_share *share, int64_t day,
                                    struct now now)
 {
     struct work_table *table = &days->table;
     struct work_address *address = work_table_find_address(table, share->payout);
-    if (share->is_guest && (address == NULL || address->names.count == 0) &&
+    if (share->is_guest && (address == nullptr || address->names.count == 0) &&
         !token_bucket_take(&days->guest_addresses, &guests_limit, 1, now.mono))
-        return NULL;
-    if (address == NULL) {
+        return nullptr;
+    if (address == nullptr) {
         remove_idlest(days);
         address = work_table_get_address(table, share->payout);
     }
     work_table_set_group(table, address, address->group);
     struct work_entry *entry = work_address_find(address, share->worker);
-    if (entry == NULL || entry->named_day != day)
+    if (entry == nullptr || entry->named_day != day)
         entry = work_address_get(
             address, has_room(days, address, share->is_guest, day) ? share->worker : "");
     count_name(days, entry, day);
@@ -241,10 +241,10 @@ void work_days_add_at(struct work_days *days, struct work_entry *entry,
                       const struct stratum_checked_share *share, struct now now)
 {
     uint32_t at_s = (uint32_t)wall_seconds(now.wall), day = at_s / WORK_DAY_S;
-    if (entry == NULL || entry->named_day != day ||
+    if (entry == nullptr || entry->named_day != day ||
         !script_equal(share->payout, &entry->address->payout))
         entry = find_row(days, share, day, now);
-    if (entry == NULL)
+    if (entry == nullptr)
         return;
     open_day(days, entry->address, day)->has_work = true;
     if (!fits(days, &entry->unlogged, STRATUM_ACCEPTED, at_s))
@@ -296,17 +296,17 @@ void work_days_count_address(struct work_days *days, struct work_address *addres
 static void drop_periods(struct work_entry *entry)
 {
     free(entry->periods);
-    entry->periods = NULL;
+    entry->periods = nullptr;
 }
 
 void work_days_release(struct work_days *days, struct work_entry *entry, bool has_chart)
 {
     struct work_address *address = entry->address;
-    entry->worker = NULL;
+    entry->worker = nullptr;
     entry->unlogged = (struct work_sum){.own_work = entry->unlogged.own_work,
                                         .at_s = entry->unlogged.at_s,
                                         .period = entry->unlogged.period};
-    if (entry->periods != NULL || has_chart) {
+    if (entry->periods != nullptr || has_chart) {
         const struct stored_key key = stored_key_of(&address->payout, entry->name);
         work_log_append(&days->log, &(struct logged_row){.kind = WORK_FORGOTTEN,
                                                          .payout = &address->payout,
@@ -326,7 +326,7 @@ void work_days_release_address(struct work_days *days, struct work_address *addr
         return;
     }
     remove_idlest(days);
-    work_table_set_group(&days->table, address, NULL);
+    work_table_set_group(&days->table, address, nullptr);
 }
 
 struct days_load {
@@ -336,7 +336,7 @@ struct days_load {
     bool has_failed;
 };
 
-// Most rows are in the order of the entries, which saves their search. NULL for a name that
+// Most rows are in the order of the entries, which saves their search. nullptr for a name that
 // neither statistics nor statements have: the log can contain any number of those.
 static struct work_entry *entry_of_row(struct days_load *load, const struct logged_row *row)
 {
@@ -379,21 +379,21 @@ static void replay_row(void *context, const struct logged_row *row)
         work_days_see_period(days, row->sum.period);
     if (row->kind == WORK_OF_ADDRESS)
         work_chart_add(&days->periods, &row->sum);
-    if (load->address == NULL || !script_equal(&load->address->payout, row->payout))
+    if (load->address == nullptr || !script_equal(&load->address->payout, row->payout))
         load->address = row->kind == WORK_OF_WORKER && row->sum.own_work > 0
                             ? work_table_get_address(&days->table, row->payout)
                             : work_table_find_address(&days->table, row->payout);
-    if (load->address == NULL)
+    if (load->address == nullptr)
         return;
     if (row->kind == WORK_OF_ADDRESS) {
         load->next = 0;
         work_chart_add(&load->address->periods, &row->sum);
-        if (load->address->group != NULL)
+        if (load->address->group != nullptr)
             statistics->replay_group(statistics->context, load->address->group, row);
         return;
     }
     struct work_entry *entry = entry_of_row(load, row);
-    if (entry == NULL)
+    if (entry == nullptr)
         return;
     if (row->kind == WORK_FORGOTTEN) {
         drop_periods(entry);
@@ -402,7 +402,7 @@ static void replay_row(void *context, const struct logged_row *row)
     if (row->sum.own_work > 0)
         replay_own_work(load, entry, &row->sum);
     add_to_chart(entry, &row->sum);
-    if (entry->worker != NULL)
+    if (entry->worker != nullptr)
         statistics->replay_worker(statistics->context, entry->worker, row);
 }
 
@@ -410,8 +410,8 @@ struct work_days *work_days_new_empty(const struct env *env, struct store *store
                                       const struct work_statistics *statistics)
 {
     struct work_records *records = work_records_new(env, store);
-    if (records == NULL)
-        return NULL;
+    if (records == nullptr)
+        return nullptr;
     struct work_days *days = memory_new(1, sizeof(*days));
     days->records = records;
     days->statistics = *statistics;
@@ -432,15 +432,15 @@ bool work_days_load(struct work_days *days)
 struct work_days *work_days_new(const struct env *env, struct store *store)
 {
     struct work_days *days = work_days_new_empty(env, store, &(struct work_statistics){});
-    if (days == NULL || work_days_load(days))
+    if (days == nullptr || work_days_load(days))
         return days;
     work_days_free(days);
-    return NULL;
+    return nullptr;
 }
 
 void work_days_free(struct work_days *days)
 {
-    if (days == NULL)
+    if (days == nullptr)
         return;
     work_days_save(days);
     work_table_clear(&days->table);
@@ -452,7 +452,7 @@ void work_days_free(struct work_days *days)
 
 void work_days_save(struct work_days *days)
 {
-    for (struct work_address *address = TAILQ_FIRST(&days->table.all); address != NULL;
+    for (struct work_address *address = TAILQ_FIRST(&days->table.all); address != nullptr;
          address = TAILQ_NEXT(address, in_all))
         log_all_of(days, address);
     work_log_mark(&days->log);
@@ -464,7 +464,7 @@ void work_days_join_commit(struct work_days *days, struct now now)
     double budget = token_bucket_fill(&days->commit_budget, &commit_limit, now.mono);
     double bytes = PAGES_BYTES;
     for (size_t i = 0; i < map_count(days->table.addresses); i++) {
-        if (cursor->address == NULL)
+        if (cursor->address == nullptr)
             cursor->address = TAILQ_FIRST(&days->table.all);
         struct work_address *address = cursor->address;
         double expected = (double)(ADDRESS_BYTES + WORKER_BYTES * address->names.count);
@@ -486,11 +486,11 @@ void work_days_join_commit(struct work_days *days, struct now now)
 bool work_days_log_some(struct work_days *days, bool is_first)
 {
     struct table_cursor *cursor = &days->table.cursors[WALK_LOG];
-    if (is_first && cursor->address != NULL && cursor->has_name)
+    if (is_first && cursor->address != nullptr && cursor->has_name)
         cursor->address->has_unlogged = true;
     if (is_first)
         *cursor = (struct table_cursor){.address = TAILQ_FIRST(&days->table.all)};
-    for (size_t left = WORK_SAVED_AT_ONCE; cursor->address != NULL && left > 0;) {
+    for (size_t left = WORK_SAVED_AT_ONCE; cursor->address != nullptr && left > 0;) {
         struct work_address *address = cursor->address;
         size_t i = has_unlogged(days, address) ? table_cursor_index(cursor) : address->count;
         if (!cursor->has_name) {
@@ -502,7 +502,7 @@ bool work_days_log_some(struct work_days *days, bool is_first)
         table_cursor_move(cursor, i);
     }
     work_log_mark(&days->log);
-    return cursor->address == NULL;
+    return cursor->address == nullptr;
 }
 
 void work_days_tick(struct work_days *days, struct now now)
@@ -511,14 +511,14 @@ void work_days_tick(struct work_days *days, struct now now)
     work_days_see_time(days, now);
     work_records_settle(days->records);
     work_days_merge(days, now);
-    if (cursor->address == NULL && !mono_is_due(days->log_at, now))
+    if (cursor->address == nullptr && !mono_is_due(days->log_at, now))
         return;
-    if (cursor->address == NULL) {
+    if (cursor->address == nullptr) {
         int64_t today = wall_seconds(book_clock_reached(days->statistics.clock, now)) / WORK_DAY_S;
         days->log_at = mono_after(now.mono, SAVE_MS);
         work_records_remove_before(days->records, today - WORK_DAYS_KEPT);
     }
-    work_days_log_some(days, cursor->address == NULL);
+    work_days_log_some(days, cursor->address == nullptr);
 }
 
 bool work_days_may_read(struct work_days *days, struct now now)
@@ -547,7 +547,7 @@ enum found work_days_read_part(struct work_days *days, const struct script *payo
     struct work_list open = {};
     size_t place = (size_t)day % OPEN_DAYS;
     enum found found = work_records_read(days->records, payout, day, part, list);
-    if (found == FOUND_LATER || address == NULL || address->days[place].number != day ||
+    if (found == FOUND_LATER || address == nullptr || address->days[place].number != day ||
         !address->days[place].has_work)
         return found;
     for (size_t i = work_address_seek(address, part.after);

@@ -22,9 +22,9 @@
 struct work_days;
 
 // Opens the work of a store without its statistics; a node uses miner_book_days. The store is
-// borrowed. Returns NULL if it cannot be read.
+// borrowed. Returns nullptr if it cannot be read.
 struct work_days *work_days_new(const struct env *env, struct store *store);
-// Saves all changes. Accepts NULL.
+// Saves all changes. Accepts nullptr.
 void work_days_free(struct work_days *days);
 void work_days_save(struct work_days *days); // all changes at once
 // Adds changes to a commit that is starting anyway. Addresses take turns while the budget is low.

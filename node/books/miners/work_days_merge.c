@@ -113,16 +113,16 @@ static bool merge_entry(struct work_days *days, struct work_entry *entry, struct
 {
     if (!merge_chart(days, &entry->address->payout, entry->name, &entry->periods))
         return false;
-    if (entry->worker != NULL)
+    if (entry->worker != nullptr)
         days->statistics.save_worker(days->statistics.context, entry->worker, now);
     return true;
 }
 
 static bool merge_address(struct work_days *days, struct work_address *address, struct now now)
 {
-    if (!merge_chart(days, &address->payout, NULL, &address->periods))
+    if (!merge_chart(days, &address->payout, nullptr, &address->periods))
         return false;
-    if (address->group != NULL)
+    if (address->group != nullptr)
         days->statistics.save_group(days->statistics.context, address->group, now);
     work_days_close_days(days, address);
     return true;
@@ -132,7 +132,7 @@ static bool merge_address(struct work_days *days, struct work_address *address, 
 // attempt finds them.
 static void merge_entries(struct work_days *days, struct table_cursor *cursor, struct now now)
 {
-    for (size_t done = 0; cursor->address != NULL && done < MERGED_AT_ONCE;) {
+    for (size_t done = 0; cursor->address != nullptr && done < MERGED_AT_ONCE;) {
         struct work_address *address = cursor->address;
         size_t first = table_cursor_index(cursor), end = first + MERGED_AT_ONCE - done;
         end = end < address->count ? end : address->count;
@@ -154,7 +154,7 @@ static void merge_entries(struct work_days *days, struct table_cursor *cursor, s
         work_table_tidy(&days->table, address, first, merged);
         if (!is_whole)
             return;
-        if (address->group == NULL && address->count == 0)
+        if (address->group == nullptr && address->count == 0)
             work_table_remove(&days->table, address);
     }
 }
@@ -176,8 +176,8 @@ void work_days_merge(struct work_days *days, struct now now)
     if (merge->stage == MERGE_ENTRIES) {
         merge_entries(days, cursor, now);
         work_log_mark(&days->log);
-        if (cursor->address == NULL &&
-            merge_chart(days, &(struct script){.size = 0}, NULL, &days->periods))
+        if (cursor->address == nullptr &&
+            merge_chart(days, &(struct script){.size = 0}, nullptr, &days->periods))
             merge->stage = MERGE_LOG;
     } else if (merge->stage == MERGE_LOG) {
         if (days->log.first < merge->cut || days->log.open_period > merge->open_period)

@@ -62,7 +62,7 @@ struct work_days *work_days_new_empty(const struct env *env, struct store *store
                                       const struct work_statistics *statistics);
 bool work_days_load(struct work_days *days);
 // Adds an accepted share of an authorized miner, after work_days_see_time. entry: the share's
-// likely entry, which saves the search; NULL: unknown.
+// likely entry, which saves the search; nullptr: unknown.
 void work_days_add_at(struct work_days *days, struct work_entry *entry,
                       const struct stratum_checked_share *share, struct now now);
 // Counts a share of any verdict for the statistics. is_best: log its hash_difficulty, too.

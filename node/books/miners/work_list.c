@@ -18,7 +18,7 @@ static void reserve(struct work_list *list, size_t count)
 
 static bool work_part_skips(struct work_part part, const struct worker_work *work)
 {
-    return part.after != NULL && strcmp(work->name, part.after) <= 0;
+    return part.after != nullptr && strcmp(work->name, part.after) <= 0;
 }
 
 void work_list_clear(struct work_list *list)
@@ -113,7 +113,7 @@ uint64_t work_list_decode_mark(struct bytes_view value)
     if (read_u8(&reader) != VERSION)
         return 0;
     for (uint8_t size; (size = read_u8(&reader)) != END_OF_NAMES;) {
-        if (read_view(&reader, size + sizeof(double)) == NULL)
+        if (read_view(&reader, size + sizeof(double)) == nullptr)
             return 0;
     }
     return read_u64(&reader);

@@ -19,10 +19,10 @@ struct work_list {
 
 // The first workers of a list after a name. A page of a large site needs only a few of them.
 struct work_part {
-    const char *after; // NULL: from the beginning
+    const char *after; // nullptr: from the beginning
     size_t count_max;
 };
-#define WORK_WHOLE ((struct work_part){NULL, SIZE_MAX})
+#define WORK_WHOLE ((struct work_part){nullptr, SIZE_MAX})
 
 void work_list_clear(struct work_list *list);
 // The name must come after all names of the list.

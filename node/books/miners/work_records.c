@@ -55,7 +55,7 @@ static struct work_remainder *get_remainder(struct work_records *records, const 
 {
     struct hash256 hash = hash_of(key);
     struct work_remainder *remainder = map_find(records->remainders, &hash);
-    if (remainder != NULL)
+    if (remainder != nullptr)
         return remainder;
     remainder = memory_new(1, sizeof(*remainder));
     remainder->key = *key;
@@ -110,7 +110,7 @@ struct work_records *work_records_new(const struct env *env, struct store *store
     if (record_each(store, &walk) != FOUND_LATER && !records->has_failed)
         return records;
     work_records_free(records);
-    return NULL;
+    return nullptr;
 }
 
 static void drop_copy(struct work_records *records)
@@ -129,9 +129,9 @@ void work_records_free(struct work_records *records)
 {
     size_t cursor = 0;
     void *remainder;
-    if (records == NULL)
+    if (records == nullptr)
         return;
-    while ((remainder = map_next(records->remainders, &cursor)) != NULL)
+    while ((remainder = map_next(records->remainders, &cursor)) != nullptr)
         remainder_free(remainder);
     map_free(records->remainders);
     drop_copy(records);
@@ -142,7 +142,7 @@ static enum found read_record(struct work_records *records, const struct day_key
                               struct work_part part, struct work_list *list)
 {
     enum found found = FOUND_YES;
-    if (part.after == NULL || !is_copied(records, key)) {
+    if (part.after == nullptr || !is_copied(records, key)) {
         drop_copy(records);
         records->copy = buffer_init(VALUE_SIZE_MAX);
         records->copied = *key;
@@ -166,7 +166,7 @@ enum found work_records_read(struct work_records *records, const struct script *
         return found;
     struct hash256 hash = hash_of(&key);
     const struct work_remainder *remainder = map_find(records->remainders, &hash);
-    if (remainder == NULL)
+    if (remainder == nullptr)
         return found;
     work_list_add(list, &remainder->work);
     work_list_cut(list, part);
@@ -206,7 +206,7 @@ bool work_records_settle(struct work_records *records)
     const struct work_remainder *remainder;
     bool is_read = true;
     for (size_t done = 0;
-         done < SETTLED_AT_ONCE && (remainder = map_next(records->remainders, &cursor)) != NULL;
+         done < SETTLED_AT_ONCE && (remainder = map_next(records->remainders, &cursor)) != nullptr;
          done += RECORD_WEIGHT) {
         struct buffer day = buffer_init(VALUE_SIZE_MAX);
         if (record_get(records->store, RECORD_WORK_DAY, day_key_view(&remainder->key), &day) ==
@@ -230,7 +230,7 @@ void work_records_each_remainder(const struct work_records *records, record_visi
                                  void *context)
 {
     void *remainder;
-    for (size_t cursor = 0; (remainder = map_next(records->remainders, &cursor)) != NULL;)
+    for (size_t cursor = 0; (remainder = map_next(records->remainders, &cursor)) != nullptr;)
         visitor(context, day_key_view(&((struct work_remainder *)remainder)->key), RECORD_NO_KEY);
 }
 

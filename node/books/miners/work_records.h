@@ -43,7 +43,7 @@ static inline struct bytes_view day_key_view(const struct day_key *key)
     return (struct bytes_view){key->bytes, key->size};
 }
 
-// The store is borrowed. NULL if it cannot be read.
+// The store is borrowed. nullptr if it cannot be read.
 struct work_records *work_records_new(const struct env *env, struct store *store);
 void work_records_free(struct work_records *records);
 // Adds the work to the remainder of its day, and clears the list. The day then includes the log up

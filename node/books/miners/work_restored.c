@@ -72,7 +72,7 @@ static bool copy_days(struct store *store, struct work_days *days, int64_t first
            work_days_read(days, &key.payout, key.day, &list) != FOUND_LATER) {
         const struct day_key stored = work_key_encode(&key.payout, key.day);
         buffer_reset(&value);
-        work_list_encode(&list, (struct bytes_view){NULL, 0}, 0, &value);
+        work_list_encode(&list, (struct bytes_view){nullptr, 0}, 0, &value);
         record_put(store, RECORD_WORK_RESTORED, day_key_view(&stored), buffer_view(&value));
     }
     buffer_clear(&value);

@@ -44,7 +44,7 @@ size_t work_table_seek(const struct work_table *table, const struct script *payo
 struct work_address *work_table_get_address(struct work_table *table, const struct script *payout)
 {
     struct work_address *address = work_table_find_address(table, payout);
-    if (address != NULL)
+    if (address != nullptr)
         return address;
     address = memory_new(1, sizeof(*address));
     address->key = key_of(table, payout);
@@ -66,7 +66,7 @@ struct work_address *work_table_get_address(struct work_table *table, const stru
 
 static void leave_unlisted(struct work_table *table, struct work_address *address)
 {
-    if (address->group != NULL)
+    if (address->group != nullptr)
         return;
     TAILQ_REMOVE(&table->unlisted, address, in_unlisted);
     table->unlisted_count--;
@@ -77,7 +77,7 @@ void work_table_set_group(struct work_table *table, struct work_address *address
 {
     leave_unlisted(table, address);
     address->group = group;
-    if (group != NULL)
+    if (group != nullptr)
         return;
     TAILQ_INSERT_TAIL(&table->unlisted, address, in_unlisted);
     table->unlisted_count++;
@@ -91,14 +91,14 @@ static bool is_up_to(const void *entry, const void *name)
 struct work_entry *work_address_find(const struct work_address *address, const char *name)
 {
     size_t after = work_address_seek(address, name);
-    struct work_entry *entry = after == 0 ? NULL : address->entries[after - 1];
-    return entry != NULL && strncmp(entry->name, name, LIMIT_WORKER_NAME) == 0 ? entry : NULL;
+    struct work_entry *entry = after == 0 ? nullptr : address->entries[after - 1];
+    return entry != nullptr && strncmp(entry->name, name, LIMIT_WORKER_NAME) == 0 ? entry : nullptr;
 }
 
 struct work_entry *work_address_get(struct work_address *address, const char *name)
 {
     struct work_entry *entry = work_address_find(address, name);
-    if (entry != NULL)
+    if (entry != nullptr)
         return entry;
     size_t name_size = strnlen(name, LIMIT_WORKER_NAME);
     size_t size = offsetof(struct work_entry, name) + name_size + 1;
@@ -124,7 +124,7 @@ static void entry_free(struct work_entry *entry)
 // A name of today stays, so that it counts once against the limits of the day.
 static bool is_used(const struct work_table *table, const struct work_entry *entry)
 {
-    return entry->worker != NULL || entry->named_day == table->names.day ||
+    return entry->worker != nullptr || entry->named_day == table->names.day ||
            entry->day_work[0] > 0 || entry->day_work[1] > 0 || !work_sum_is_empty(&entry->unlogged);
 }
 
@@ -171,7 +171,7 @@ void work_table_remove(struct work_table *table, struct work_address *address)
 
 size_t work_address_seek(const struct work_address *address, const char *after)
 {
-    if (after == NULL)
+    if (after == nullptr)
         return 0;
     return sorted_index(after, address->entries, address->count, sizeof(struct work_entry *),
                         is_up_to);
@@ -179,7 +179,7 @@ size_t work_address_seek(const struct work_address *address, const char *after)
 
 size_t table_cursor_index(const struct table_cursor *cursor)
 {
-    return work_address_seek(cursor->address, cursor->has_name ? cursor->name : NULL);
+    return work_address_seek(cursor->address, cursor->has_name ? cursor->name : nullptr);
 }
 
 void table_cursor_move(struct table_cursor *cursor, size_t count)

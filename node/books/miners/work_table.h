@@ -15,7 +15,7 @@
 
 struct work_entry {
     struct work_address *address;
-    struct worker *worker;      // NULL: not in the statistics
+    struct worker *worker;      // nullptr: not in the statistics
     struct steps *periods;      // chart periods whose rows are still in the log
     double day_work[OPEN_DAYS]; // in the log, but not in the record of the day
     struct work_sum unlogged;
@@ -41,7 +41,7 @@ struct work_address {
         uint64_t mark; // mark of the day's record, during the replay
     } days[OPEN_DAYS];
     struct day_names names;
-    struct payout_group *group;  // NULL: not in the statistics
+    struct payout_group *group;  // nullptr: not in the statistics
     struct steps *periods;       // as in an entry
     struct work_entry **entries; // in the order of strcmp, as in the store
     size_t count, capacity;
@@ -50,7 +50,7 @@ struct work_address {
 
 // A walk through all entries that takes several turns.
 struct table_cursor {
-    struct work_address *address; // NULL: at the end
+    struct work_address *address; // nullptr: at the end
     bool has_name;
     char name[LIMIT_WORKER_NAME + 1]; // the last one visited in that address
 };
@@ -76,7 +76,7 @@ struct work_address *work_table_find_address(const struct work_table *table,
 struct work_address *work_table_get_address(struct work_table *table, const struct script *payout);
 struct work_entry *work_address_find(const struct work_address *address, const char *name);
 struct work_entry *work_address_get(struct work_address *address, const char *name);
-// With a NULL group, the address moves to the end of `unlisted`.
+// With a nullptr group, the address moves to the end of `unlisted`.
 void work_table_set_group(struct work_table *table, struct work_address *address,
                           struct payout_group *group);
 // Frees the entries without a worker and without work, from index `first` to before `end`.
@@ -87,7 +87,7 @@ void work_table_remove(struct work_table *table, struct work_address *address);
 
 // The index in `sorted` of the first address that is not before this one.
 size_t work_table_seek(const struct work_table *table, const struct script *payout);
-// The index of the first entry after the name; for NULL, 0.
+// The index of the first entry after the name; for nullptr, 0.
 size_t work_address_seek(const struct work_address *address, const char *after);
 // The index of the next entry of the cursor's address.
 size_t table_cursor_index(const struct table_cursor *cursor);

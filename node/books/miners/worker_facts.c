@@ -15,7 +15,7 @@ static struct facts_copy *get_copy(struct map *copies, const struct worker_facts
 {
     uint64_t key = map_number_of(copies, facts, sizeof(*facts));
     struct facts_copy *copy = map_find_number(copies, key);
-    if (copy == NULL) {
+    if (copy == nullptr) {
         copy = memory_copy(&(struct facts_copy){key, 0, *facts}, sizeof(*copy));
         map_set_number(copies, key, copy);
     }
@@ -25,13 +25,13 @@ static struct facts_copy *get_copy(struct map *copies, const struct worker_facts
 void worker_facts_set(struct map *copies, const struct worker_facts **shared,
                       const struct worker_facts *facts)
 {
-    if (*shared != NULL && facts != NULL && memcmp(*shared, facts, sizeof(*facts)) == 0)
+    if (*shared != nullptr && facts != nullptr && memcmp(*shared, facts, sizeof(*facts)) == 0)
         return;
-    struct facts_copy *before = *shared == NULL ? NULL : get_copy(copies, *shared);
-    struct facts_copy *after = facts == NULL ? NULL : get_copy(copies, facts);
-    *shared = after == NULL ? NULL : &after->facts;
-    if (after != NULL)
+    struct facts_copy *before = *shared == nullptr ? nullptr : get_copy(copies, *shared);
+    struct facts_copy *after = facts == nullptr ? nullptr : get_copy(copies, facts);
+    *shared = after == nullptr ? nullptr : &after->facts;
+    if (after != nullptr)
         after->users++;
-    if (before != NULL && --before->users == 0)
+    if (before != nullptr && --before->users == 0)
         free(map_remove_number(copies, before->key));
 }

@@ -6,8 +6,8 @@
 #include "node/base/collections/map.h"
 #include "node/books/miners/miner_book.h"
 
-// Sets *shared, which may be NULL, to the shared copy of `facts`, or to NULL if `facts` is NULL.
-// The last user of a copy frees it. copies: from map_new_of_numbered.
+// Sets *shared, which may be nullptr, to the shared copy of `facts`, or to nullptr if `facts` is
+// nullptr. The last user of a copy frees it. copies: from map_new_of_numbered.
 void worker_facts_set(struct map *copies, const struct worker_facts **shared,
                       const struct worker_facts *facts);
 

@@ -8,7 +8,7 @@ size_t worker_group_common(const char *name, const char *other, size_t most)
     size_t size = 0;
     while (size < most && name[size] != '\0' && name[size] == other[size])
         size++;
-    while (size > 0 && strchr(SEPARATORS, name[size - 1]) == NULL)
+    while (size > 0 && strchr(SEPARATORS, name[size - 1]) == nullptr)
         size--;
     return size;
 }

@@ -54,7 +54,7 @@ struct worker *worker_order_next(struct worker_walk *walk)
     if (walk->block < order->blocks_count && walk->at == order->blocks[walk->block].count)
         *walk = (struct worker_walk){order, walk->block + 1, 0};
     if (walk->block == order->blocks_count)
-        return NULL;
+        return nullptr;
     const struct worker_block *block = &order->blocks[walk->block];
     if (walk->at + WORKERS_AHEAD < block->count) {
         const struct worker *ahead = block->items[walk->at + WORKERS_AHEAD];
@@ -87,7 +87,7 @@ void worker_order_add(struct worker_order *order, struct worker *worker)
     struct worker_walk place =
         worker_order_walk_after(order, &worker->group->payout, worker->entry->name);
     if (order->blocks_count == 0)
-        insert_block(order, 0, (struct worker_block){.items = NULL});
+        insert_block(order, 0, (struct worker_block){.items = nullptr});
     struct worker_block *block = &order->blocks[place.block];
     block->items =
         memory_grow(block->items, block->count, &block->capacity, sizeof(struct worker *));
@@ -123,5 +123,5 @@ void worker_order_clear(struct worker_order *order)
     for (size_t i = 0; i < order->blocks_count; i++)
         free(order->blocks[i].items);
     free(order->blocks);
-    *order = (struct worker_order){.blocks = NULL};
+    *order = (struct worker_order){.blocks = nullptr};
 }

@@ -37,7 +37,7 @@ struct worker_walk worker_order_walk(const struct worker_order *order, size_t sk
 // Begins after the place of this worker, which need not be in the list.
 struct worker_walk worker_order_walk_after(const struct worker_order *order,
                                            const struct script *payout, const char *name);
-// Returns NULL at the end. Prefetches the state of a later worker.
+// Returns nullptr at the end. Prefetches the state of a later worker.
 struct worker *worker_order_next(struct worker_walk *walk);
 
 #endif

@@ -69,7 +69,7 @@ static struct aux_pair *pair_get(struct aux_book *book, const struct credited_sh
 {
     struct hash256 key = pair_key(&share->payout_script, &share->aux_script);
     struct aux_pair *pair = map_find(book->pairs, &key);
-    if (pair != NULL)
+    if (pair != nullptr)
         return pair;
     pair = memory_new(1, sizeof(*pair));
     pair->payout = share->payout_script;
@@ -83,7 +83,7 @@ static void sums_change(struct aux_book *book, const struct aux_part *part, bool
 {
     struct hash256 key = pair_key(&part->pair->payout, &(struct script){.size = 0});
     struct aux_sums *sums = map_find(book->sums, &key);
-    if (sums == NULL) {
+    if (sums == nullptr) {
         sums = memory_new(1, sizeof(*sums));
         map_set(book->sums, &key, sums);
     }
@@ -169,8 +169,8 @@ static enum found link_read(struct aux_book *book, uint32_t height, struct aux_l
 
 static void link_remove(struct aux_book *book, struct aux_link *link)
 {
-    *(link->older == NULL ? &book->oldest : &link->older->newer) = link->newer;
-    *(link->newer == NULL ? &book->newest : &link->newer->older) = link->older;
+    *(link->older == nullptr ? &book->oldest : &link->older->newer) = link->newer;
+    *(link->newer == nullptr ? &book->newest : &link->newer->older) = link->older;
     link_free(book, link);
 }
 
@@ -183,9 +183,9 @@ struct aux_book *aux_book_new(const struct env *env, struct sharechain *chain, s
 
 void aux_book_free(struct aux_book *book)
 {
-    if (book == NULL)
+    if (book == nullptr)
         return;
-    while (book->oldest != NULL)
+    while (book->oldest != nullptr)
         link_remove(book, book->oldest);
     map_free(book->pairs);
     map_free(book->sums);
@@ -211,11 +211,11 @@ static uint32_t first_height(const struct aux_book *book, const struct link_view
 static void drop_links(struct aux_book *book, uint32_t first)
 {
     struct link_view there;
-    while (book->newest != NULL &&
+    while (book->newest != nullptr &&
            (!sharechain_link_at(book->chain, book->newest->height, &there) ||
             !hash_equal(&there.id, &book->newest->id)))
         link_remove(book, book->newest);
-    while (book->oldest != NULL && book->oldest->height < first)
+    while (book->oldest != nullptr && book->oldest->height < first)
         link_remove(book, book->oldest);
 }
 
@@ -224,18 +224,18 @@ static void drop_links(struct aux_book *book, uint32_t first)
 static enum found add_link(struct aux_book *book, uint32_t first, uint32_t last)
 {
     struct aux_link *newest = book->newest, *oldest = book->oldest;
-    bool is_newer = newest == NULL || newest->height < last;
+    bool is_newer = newest == nullptr || newest->height < last;
     if (last < first || (!is_newer && oldest->height <= first))
         return FOUND_NO;
-    uint32_t height = newest == NULL ? last : is_newer ? newest->height + 1 : oldest->height - 1;
+    uint32_t height = newest == nullptr ? last : is_newer ? newest->height + 1 : oldest->height - 1;
     struct aux_link *link;
     enum found found = link_read(book, height, &link);
     if (found != FOUND_YES)
         return found;
-    link->older = is_newer ? newest : NULL;
-    link->newer = is_newer ? NULL : oldest;
-    *(link->older == NULL ? &book->oldest : &link->older->newer) = link;
-    *(link->newer == NULL ? &book->newest : &link->newer->older) = link;
+    link->older = is_newer ? newest : nullptr;
+    link->newer = is_newer ? nullptr : oldest;
+    *(link->older == nullptr ? &book->oldest : &link->older->newer) = link;
+    *(link->newer == nullptr ? &book->newest : &link->newer->older) = link;
     return FOUND_YES;
 }
 
@@ -263,10 +263,10 @@ static void note_tip(struct aux_book *book, const struct block_template *aux)
 void aux_book_follow(struct aux_book *book, const struct block_template *aux)
 {
     struct link_view tip = sharechain_tip(book->chain);
-    if (aux != NULL && !is_known_tip(book, &aux->prev))
+    if (aux != nullptr && !is_known_tip(book, &aux->prev))
         note_tip(book, aux);
     book->has_more = false;
-    if (sharechain_pool(book->chain)->aux_chain == NULL || hash_equal(&tip.id, &book->tip))
+    if (sharechain_pool(book->chain)->aux_chain == nullptr || hash_equal(&tip.id, &book->tip))
         return;
     uint32_t first = first_height(book, &tip);
     drop_links(book, first);
@@ -301,14 +301,14 @@ double aux_book_paid_part(const struct aux_book *book, const struct script *payo
 {
     struct hash256 key = pair_key(payout, &(struct script){.size = 0});
     const struct aux_sums *sums = map_find(book->sums, &key);
-    double all = sums == NULL ? 0 : u256_to_double(&sums->all);
+    double all = sums == nullptr ? 0 : u256_to_double(&sums->all);
     return all > 0 ? u256_to_double(&sums->with_address) / all : NAN;
 }
 
 static struct aux_tips count_tips(const struct aux_book *book, int64_t from_s, int64_t until_s)
 {
     struct aux_tips tips = {};
-    for (const struct aux_link *link = book->newest; link != NULL; link = link->older) {
+    for (const struct aux_link *link = book->newest; link != nullptr; link = link->older) {
         if (link->time < from_s || link->time <= until_s - TIPS_SPAN_S)
             break;
         if (link->time > until_s)
@@ -332,7 +332,7 @@ struct aux_tips aux_book_tips(const struct aux_book *book)
 
 double aux_book_merged_part(const struct aux_book *book)
 {
-    return book->newest == NULL ? 1 : 1 - count_tips(book, 0, book->newest->time).none;
+    return book->newest == nullptr ? 1 : 1 - count_tips(book, 0, book->newest->time).none;
 }
 
 // Compact targets in canonical form sort like the targets themselves.
@@ -346,7 +346,7 @@ uint32_t aux_book_bits(const struct aux_book *book)
 {
     uint32_t bits[BITS_LINKS];
     size_t count = 0, links = 0;
-    for (const struct aux_link *link = book->newest; link != NULL && links < BITS_LINKS;
+    for (const struct aux_link *link = book->newest; link != nullptr && links < BITS_LINKS;
          link = link->older, links++) {
         if (link->bits != 0)
             bits[count++] = link->bits;

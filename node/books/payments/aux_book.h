@@ -23,16 +23,16 @@ int aux_pair_compare_by_aux(const void *a, const void *b);
 
 // The arguments are borrowed. Each pair is also saved in the store, if there is one (payments.h).
 struct aux_book *aux_book_new(const struct env *env, struct sharechain *chain, struct store *store);
-void aux_book_free(struct aux_book *book); // NULL is allowed
+void aux_book_free(struct aux_book *book); // nullptr is allowed
 // Reads a limited number of links per call. Call it at every turn of the event loop; it is cheap if
-// there is nothing new. aux: the auxiliary template in use, own or borrowed; NULL: none.
+// there is nothing new. aux: the auxiliary template in use, own or borrowed; nullptr: none.
 void aux_book_follow(struct aux_book *book, const struct block_template *aux);
 // True if the last call stopped at its limit, so that the next one should follow soon.
 bool aux_book_has_more(const struct aux_book *book);
 // True if all links up to the tip have been read, so that the pairs are complete.
 bool aux_book_is_current(const struct aux_book *book);
 
-// All pairs, in arbitrary order; start with cursor 0. NULL after the last one.
+// All pairs, in arbitrary order; start with cursor 0. nullptr after the last one.
 const struct aux_pair *aux_book_next(const struct aux_book *book, size_t *cursor);
 // The part of the work of a payout address that names an auxiliary address; NaN without any work.
 double aux_book_paid_part(const struct aux_book *book, const struct script *payout);

@@ -28,7 +28,7 @@ struct breakdowns *breakdowns_new(void)
 
 void breakdowns_free(struct breakdowns *recent)
 {
-    for (size_t i = 0; recent != NULL && i < RECENT_MAX; i++)
+    for (size_t i = 0; recent != nullptr && i < RECENT_MAX; i++)
         breakdown_clear(&recent->items[i]);
     free(recent);
 }
@@ -40,7 +40,7 @@ const struct breakdown *breakdowns_find(const struct breakdowns *recent, enum co
         if (recent->items[i].coin == coin && hash_equal(&recent->items[i].share, share))
             return &recent->items[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 const struct breakdown *breakdowns_add(struct breakdowns *recent, const struct breakdown *made)

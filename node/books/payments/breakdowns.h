@@ -10,8 +10,8 @@
 struct breakdowns;
 
 struct breakdowns *breakdowns_new(void);
-void breakdowns_free(struct breakdowns *recent); // NULL is allowed
-// NULL if it is not in memory. The result is valid until the next breakdowns_add.
+void breakdowns_free(struct breakdowns *recent); // nullptr is allowed
+// nullptr if it is not in memory. The result is valid until the next breakdowns_add.
 const struct breakdown *breakdowns_find(const struct breakdowns *recent, enum coin coin,
                                         const struct hash256 *share);
 // Takes ownership of the lines, and displaces the oldest breakdown.

@@ -26,7 +26,7 @@ static bool load_miner(void *context, struct bytes_view key, struct bytes_view v
 bool earlier_book_load(struct earlier_book *book, struct store *store, const struct pool *pool)
 {
     for (uint8_t coin = 0; coin < COINS_RECORDED_MAX; coin++) {
-        if (pool_coins_chain(pool, coin) == NULL)
+        if (pool_coins_chain(pool, coin) == nullptr)
             continue;
         enum found paid = coin < COINS_COUNT
                               ? FOUND_YES
@@ -56,13 +56,13 @@ void earlier_book_clear(struct earlier_book *book)
 bool earlier_book_has_miner(const struct earlier_book *book, const struct script *payout)
 {
     return book->miners_count > 0 && bsearch(payout, book->miners, book->miners_count,
-                                             sizeof(*payout), payments_compare_scripts) != NULL;
+                                             sizeof(*payout), payments_compare_scripts) != nullptr;
 }
 
 bool earlier_book_has_owner(const struct earlier_book *book, const struct script *payout)
 {
     return book->owners_count > 0 && bsearch(payout, book->owners, book->owners_count,
-                                             sizeof(*payout), payments_compare_scripts) != NULL;
+                                             sizeof(*payout), payments_compare_scripts) != nullptr;
 }
 
 void earlier_book_add_gaps(const struct earlier_book *book, enum coin coin, int64_t now_s,

@@ -206,7 +206,7 @@ void earlier_gaps_add(struct store *store, const struct pool *pool, const struct
         const struct bytes_view key = {&(uint8_t){(uint8_t)coin}, 1};
         const struct chain_params *chain =
             pool_coins_chain(kept->has_pool ? &kept->pool : pool, coin);
-        if (chain == NULL ||
+        if (chain == nullptr ||
             (coin >= COINS_COUNT && record_any(store, RECORD_EARLIER_GAPS, key) == FOUND_NO))
             continue;
         struct gaps_record record = record_of(pool_coins_number(pool, chain), kept->id, cause);
@@ -253,7 +253,7 @@ static void load_record(struct ledger *ledger, struct gaps_record *record)
     struct gap paid = {.since_s = record->genesis_s, record->as_of_s + earlier_gaps_window_s(pool)};
     if (is_outdated && record->is_doubted) // the next change of pool replaces the record
         forgotten_add(ledger->store, paid.since_s, paid.until_s);
-    if (coin >= COINS_RECORDED_MAX || pool_coins_chain(pool, coin) == NULL)
+    if (coin >= COINS_RECORDED_MAX || pool_coins_chain(pool, coin) == nullptr)
         return;
     if (record->is_doubted)
         gaps_add(&ledger->earlier.forgotten, &paid);

@@ -20,7 +20,7 @@ static bool date_forgotten(const struct ledger *ledger)
     const struct pool *pool = sharechain_pool(ledger->chain);
     enum found lost = forgotten_date(ledger->store, ledger_newest_time(ledger) - DISORDER_S,
                                      ledger->started_s + earlier_gaps_window_s(pool));
-    if (lost == FOUND_YES && pool->aux_chain != NULL)
+    if (lost == FOUND_YES && pool->aux_chain != nullptr)
         payments_mark_unpaired(ledger->store, ledger->started_s);
     return lost != FOUND_LATER;
 }
@@ -50,7 +50,7 @@ struct ledger *ledger_new(const struct env *env, struct sharechain *chain, struc
 
 void ledger_free(struct ledger *ledger)
 {
-    if (ledger == NULL)
+    if (ledger == nullptr)
         return;
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         struct coin_book *book = &ledger->books[coin];
@@ -82,9 +82,9 @@ int64_t ledger_newest_time(const struct ledger *ledger)
 const struct header_node *ledger_find_header(const struct ledger *ledger,
                                              const struct header_node *best, int64_t height)
 {
-    if (best == NULL || height > best->height || !ledger_is_recent(best, height) ||
+    if (best == nullptr || height > best->height || !ledger_is_recent(best, height) ||
         height < (int64_t)sharechain_pool(ledger->chain)->anchor_height)
-        return NULL;
+        return nullptr;
     return header_node_ancestor(best, height);
 }
 

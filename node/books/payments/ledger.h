@@ -98,7 +98,7 @@ struct ledger;
 // Loads the saved ledger. The pointers are borrowed. now_s: Unix time.
 struct ledger *ledger_new(const struct env *env, struct sharechain *chain, struct store *store,
                           int64_t now_s);
-void ledger_free(struct ledger *ledger); // NULL is allowed
+void ledger_free(struct ledger *ledger); // nullptr is allowed
 // False if the store could not be read at the start.
 bool ledger_is_loaded(const struct ledger *ledger);
 
@@ -133,7 +133,7 @@ bool ledger_has_late_payments(const struct ledger *ledger);
 
 // The state of blocks
 
-// tip: that of the coin's daemon; NULL while none works. With a new tip, all states that can
+// tip: that of the coin's daemon; nullptr while none works. With a new tip, all states that can
 // change are checked again.
 void ledger_set_tip(struct ledger *ledger, enum coin coin, const struct chain_query_tip *tip);
 // Writes up to `max` questions for the daemon and returns their number. They are repeated until
@@ -148,8 +148,8 @@ typedef void ledger_checked(void *context, struct ledger_block *block, enum bloc
 
 struct ledger_answer {
     const struct chain_query_question *question;
-    const struct hash256 *id; // NULL: the daemon has no such block
-    ledger_checked *checked;  // may be NULL
+    const struct hash256 *id; // nullptr: the daemon has no such block
+    ledger_checked *checked;  // may be nullptr
     void *context;
 };
 void ledger_receive(struct ledger *ledger, enum coin coin, const struct ledger_answer *answer);
@@ -161,7 +161,7 @@ void ledger_review_disputes(struct ledger *ledger, enum coin coin, bool is_cut_o
 
 // Evidence about a coin's chain, other than its headers.
 struct ledger_sight {
-    // The template of an up-to-date daemon, else a borrowed one; NULL: none.
+    // The template of an up-to-date daemon, else a borrowed one; nullptr: none.
     const struct block_template *block_template;
     bool is_daemon_behind;
     bool is_borrowing; // miners work on a borrowed template
@@ -182,7 +182,7 @@ bool ledger_loss_is_settled(const struct ledger *ledger, const struct ledger_blo
 
 // The height of the next block to read. False if there is none.
 bool ledger_scan_height(const struct ledger *ledger, enum coin coin, int64_t *height);
-// Processes the first bytes of that block; NULL: the daemon does not supply it. Returns true if
+// Processes the first bytes of that block; nullptr: the daemon does not supply it. Returns true if
 // this begins a gap. If a read of the store is still pending, the same block is requested again.
 bool ledger_scan_block(struct ledger *ledger, enum coin coin, const uint8_t *bytes, size_t size);
 // As the two functions above, for blocks that the scan has skipped, after a long outage or because
@@ -204,7 +204,7 @@ void ledger_set_stalled(struct ledger *ledger, enum coin coin, bool is_stalled);
 
 // Reading. The functions that take a ledger read only its memory.
 
-// NULL if unknown.
+// nullptr if unknown.
 struct ledger_block *ledger_find(const struct ledger *ledger, enum coin coin,
                                  const struct hash256 *id);
 

@@ -31,7 +31,7 @@ static struct ledger_block *get_block(struct ledger *ledger, enum coin coin,
 {
     struct coin_book *book = &ledger->books[coin];
     struct ledger_block *block = map_find(book->by_id, id);
-    if (block != NULL)
+    if (block != nullptr)
         return block;
     block = memory_new(1, sizeof(*block));
     *block = (struct ledger_block){.coin = coin,
@@ -49,7 +49,7 @@ static struct ledger_block *get_block(struct ledger *ledger, enum coin coin,
 static void set_outputs(struct ledger_block *block, const struct coinbase_output *outputs,
                         size_t count)
 {
-    if (block->outputs != NULL || count == 0)
+    if (block->outputs != nullptr || count == 0)
         return;
     block->outputs = memory_copy(outputs, count * sizeof(outputs[0]));
     block->outputs_count = count;
@@ -85,7 +85,7 @@ void ledger_restore_block(struct ledger *ledger, const struct ledger_block *read
     *block = *read;
     block->state = BLOCK_PENDING; // the record of its state follows, if there is one
     block->upkeep = upkeep;
-    block->outputs = NULL;
+    block->outputs = nullptr;
     set_outputs(block, read->outputs, read->outputs_count);
     if (read->coin == COIN_OWN && read->link_height != 0)
         block->share = read->id;
@@ -105,7 +105,7 @@ void ledger_restore_find(struct ledger *ledger, const struct ledger_block *read)
     // A mature block of the pool without outputs was paid before ledger_trim removed them. The next
     // check must not state a gap for it. If its share brings the outputs again, they are compared
     // with the payments as usual.
-    if (block->state == BLOCK_MATURE && !block->is_solo && block->outputs == NULL)
+    if (block->state == BLOCK_MATURE && !block->is_solo && block->outputs == nullptr)
         block->upkeep.payments = PAYMENTS_CURRENT;
 }
 
@@ -152,12 +152,12 @@ static struct ledger_block *merge(struct ledger *ledger, const struct ledger_blo
                                   bool *is_news)
 {
     struct ledger_block *block = get_block(ledger, facts->coin, &facts->id, facts->height);
-    bool gains_outputs = block->outputs == NULL && facts->outputs_count > 0;
+    bool gains_outputs = block->outputs == nullptr && facts->outputs_count > 0;
     bool gains_share = block->link_height == 0 && facts->link_height != 0;
     bool gains_txid = hash_is_zero(&block->txid) && !hash_is_zero(&facts->txid);
     if (gains_txid)
         block->txid = facts->txid;
-    if (block->outputs == NULL)
+    if (block->outputs == nullptr)
         block->time = facts->time;
     if (gains_share)
         copy_share(block, facts);

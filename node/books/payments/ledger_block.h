@@ -33,7 +33,7 @@ struct block_find {
     enum block_fate fate;
     char reason[128];
     uint64_t found_ns;     // by net_clock_ns; 0: found before this start
-    const char *solo_text; // why all jobs were solo; static, not stored, and may be NULL
+    const char *solo_text; // why all jobs were solo; static, not stored, and may be nullptr
     bool is_carried;       // it comes from the store of an earlier pool
     bool is_kept;          // the whole block is in the store, to be submitted again
     enum block_offer offer;
@@ -82,7 +82,7 @@ enum block_loss {
     LOSS_UNDELIVERED,
     LOSS_STALE,
 };
-// The name of a loss, such as "race"; NULL for LOSS_NONE and LOSS_FALSE_CLAIM.
+// The name of a loss, such as "race"; nullptr for LOSS_NONE and LOSS_FALSE_CLAIM.
 const char *block_loss_text(enum block_loss loss);
 
 // What this node has observed of a block: the flags of the bit set loss_record.signs. The numbers
@@ -128,7 +128,7 @@ struct ledger_block {
     enum block_state state;
     bool is_solo; // it pays only its finder, and is not a share
     uint64_t value_sats;
-    struct coinbase_output *outputs; // NULL: unknown
+    struct coinbase_output *outputs; // nullptr: unknown
     size_t outputs_count;
 
     // From its share. A block that is known only from the daemon's chain has none, but a

@@ -27,10 +27,11 @@ void ledger_save_fate(struct ledger *ledger, struct ledger_block *block)
 void ledger_set_tip(struct ledger *ledger, enum coin coin, const struct chain_query_tip *tip)
 {
     struct coin_book *book = &ledger->books[coin];
-    bool is_new = tip != NULL && (!book->has_tip || !hash_equal(&tip->id, &book->tip.id) ||
-                                  tip->other_pace.fast_above != book->tip.other_pace.fast_above ||
-                                  tip->other_pace.stays_slow != book->tip.other_pace.stays_slow);
-    book->has_tip = tip != NULL;
+    bool is_new =
+        tip != nullptr && (!book->has_tip || !hash_equal(&tip->id, &book->tip.id) ||
+                           tip->other_pace.fast_above != book->tip.other_pace.fast_above ||
+                           tip->other_pace.stays_slow != book->tip.other_pace.stays_slow);
+    book->has_tip = tip != nullptr;
     if (!is_new)
         return;
     book->tip = *tip;
@@ -95,15 +96,15 @@ size_t ledger_questions(struct ledger *ledger, enum coin coin,
     return count;
 }
 
-// `id` names the block that the daemon has at this height, and is NULL if it has none.
+// `id` names the block that the daemon has at this height, and is nullptr if it has none.
 static enum block_state next_state(const struct ledger_block *block, const struct hash256 *id,
                                    bool is_deep)
 {
-    if (id != NULL && hash_equal(id, &block->id))
+    if (id != nullptr && hash_equal(id, &block->id))
         return is_deep || block->state == BLOCK_MATURE ? BLOCK_MATURE : BLOCK_IN_CHAIN;
     // Only another block at the same height makes an orphan. A daemon whose chain ends below the
     // block is catching up, reindexes, or has lost its last blocks.
-    if (id == NULL)
+    if (id == nullptr)
         return block->state;
     // A block that the daemons have refused was never in the chain, so it is not called an orphan.
     return block_is_refused(block) && !block_is_paying(block) ? block->state : BLOCK_ORPHANED;
@@ -133,12 +134,12 @@ static void check(struct ledger *ledger, struct ledger_block *block,
     // The depth counts only if the tip is still that of the question. Otherwise an answer from one
     // branch and the height of another could make the block final.
     bool is_deep =
-        upkeep->asked == book->serial && answer->id != NULL &&
+        upkeep->asked == book->serial && answer->id != nullptr &&
         book->tip.height - block->height + 1 >= ledger_maturity(ledger, block->coin, block->height);
     enum block_state next = next_state(block, answer->id, is_deep);
     upkeep->checked = upkeep->asked;
     upkeep->asked = 0;
-    upkeep->is_doubted &= answer->id == NULL;
+    upkeep->is_doubted &= answer->id == nullptr;
     // A final block gets no further checks and may leave memory. It therefore becomes final, in
     // memory and in the store, only after its payments are written.
     block->state = next == BLOCK_MATURE && before != BLOCK_MATURE ? BLOCK_IN_CHAIN : next;
@@ -159,8 +160,8 @@ static void check(struct ledger *ledger, struct ledger_block *block,
         ledger_store_state(ledger, block);
     book->losses.has_news |= block->state != before || (was_paying && block_is_lost(block));
     book->wants_trim = true;
-    if (block_is_found_here(block) && answer->checked != NULL)
-        answer->checked(answer->context, block, before, answer->id == NULL);
+    if (block_is_found_here(block) && answer->checked != nullptr)
+        answer->checked(answer->context, block, before, answer->id == nullptr);
 }
 
 void ledger_receive(struct ledger *ledger, enum coin coin, const struct ledger_answer *answer)
@@ -169,9 +170,9 @@ void ledger_receive(struct ledger *ledger, enum coin coin, const struct ledger_a
     const struct chain_query_question *question = answer->question;
     if (question->is_by_id) {
         struct ledger_block *block = ledger_find(ledger, coin, &question->id);
-        if (block == NULL)
+        if (block == nullptr)
             return;
-        block->upkeep.is_received = answer->id != NULL;
+        block->upkeep.is_received = answer->id != nullptr;
         block->upkeep.missed_at = book->serial;
         block->upkeep.misses++;
         return;

@@ -11,7 +11,7 @@ struct pace ledger_pace(const struct ledger *ledger, enum coin coin)
     const struct header_chain *headers = sharechain_headers(ledger->chain);
     const struct header_node *best = header_chain_best(headers);
     const struct header_node *known = header_chain_find(headers, &tip->id);
-    if (known != NULL)
+    if (known != nullptr)
         return pace_is_fast(known->pace, known->height + 1) ? known->pace : best->pace;
     // After an outage, the daemon's tip arrives before its headers. Until then, assume the earliest
     // possible switch to fast blocks, because a block that has become mature stays so.
@@ -43,7 +43,8 @@ int64_t ledger_maturity(const struct ledger *ledger, enum coin coin, int64_t hei
 {
     const struct pool *pool = sharechain_pool(ledger->chain);
     const struct aux_chain *aux = pool->aux_chain;
-    int64_t levels = coin == COIN_AUX && aux != NULL ? aux->params.maturity : pool->chain->maturity;
+    int64_t levels =
+        coin == COIN_AUX && aux != nullptr ? aux->params.maturity : pool->chain->maturity;
     return ledger_height_above(ledger, coin, height, levels) - height;
 }
 

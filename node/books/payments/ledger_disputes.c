@@ -21,7 +21,7 @@
 
 static const struct header_node *find_best(const struct ledger *ledger, enum coin coin)
 {
-    return coin == COIN_OWN ? header_chain_best(sharechain_headers(ledger->chain)) : NULL;
+    return coin == COIN_OWN ? header_chain_best(sharechain_headers(ledger->chain)) : nullptr;
 }
 
 // True if all blocks from this one up to the tip are of this pool or solo. They may have reached
@@ -50,10 +50,11 @@ bool ledger_has_cause_to_dispute(const struct ledger *ledger, const struct ledge
     if (block_is_disputed(block) && block_is_lost(block))
         return true;
     const struct header_node *header = ledger_find_header(ledger, best, block->height);
-    if (header != NULL && best->height >= book->tip.height && !hash_equal(&header->id, &block->id))
+    if (header != nullptr && best->height >= book->tip.height &&
+        !hash_equal(&header->id, &block->id))
         return !chain_has_cheap_blocks(sharechain_pool(ledger->chain)->chain) ||
                has_only_own_above(book, block);
-    if (header != NULL && best->height > book->tip.height)
+    if (header != nullptr && best->height > book->tip.height)
         return false;
     bool was_cut_off = block_is_disputed(block) && book->tip.height <= book->start_height;
     return (book->disputes.is_cut_off || was_cut_off) && has_only_own_above(book, block);
@@ -65,11 +66,12 @@ static uint32_t fork_time(const struct ledger *ledger, const struct coin_book *b
 {
     const struct header_node *best = find_best(ledger, book->coin);
     const struct header_node *header =
-        best == NULL ? NULL : header_chain_find(sharechain_headers(ledger->chain), &book->tip.id);
-    while (header != NULL && ledger_is_recent(best, header->height) &&
+        best == nullptr ? nullptr
+                        : header_chain_find(sharechain_headers(ledger->chain), &book->tip.id);
+    while (header != nullptr && ledger_is_recent(best, header->height) &&
            ledger_find_header(ledger, best, header->height) != header)
         header = header->parent;
-    return header == NULL || header->height == book->tip.height ? 0 : header->time;
+    return header == nullptr || header->height == book->tip.height ? 0 : header->time;
 }
 
 void coin_book_mark_dispute(struct coin_book *book, struct ledger_block *block, bool is_disputed)
@@ -99,7 +101,7 @@ void ledger_review_disputes(struct ledger *ledger, enum coin coin, bool is_cut_o
     struct coin_book *book = &ledger->books[coin];
     struct dispute_tracker *tracker = &book->disputes;
     const struct header_node *best = find_best(ledger, coin);
-    const struct hash256 best_id = best != NULL ? best->id : (struct hash256){};
+    const struct hash256 best_id = best != nullptr ? best->id : (struct hash256){};
     if (tracker->is_current && is_cut_off == tracker->is_cut_off &&
         hash_equal(&best_id, &tracker->best))
         return;

@@ -78,7 +78,7 @@ struct loss_pass {
     struct ledger *ledger;
     struct coin_book *book;
     struct loss_tracker *tracker;
-    const struct header_node *best; // NULL with COIN_AUX
+    const struct header_node *best; // nullptr with COIN_AUX
     struct now now;
     bool is_on_dead_tip; // miners work on the template of a daemon that is behind
 };
@@ -153,7 +153,7 @@ static enum block_place place_by_headers(const struct loss_pass *pass,
                                                       [HEADERS_HAVE_IT] = PLACE_IN_CHAIN,
                                                       [HEADERS_HAVE_OTHER] = PLACE_REPLACED};
     const struct header_node *header = ledger_find_header(pass->ledger, pass->best, block->height);
-    if (header == NULL)
+    if (header == nullptr)
         return of_old_headers[ledger_header_evidence(pass->ledger, block)];
     if (!hash_equal(&header->id, &block->id))
         return PLACE_REPLACED;
@@ -165,7 +165,7 @@ static enum block_place place_by_headers(const struct loss_pass *pass,
 static bool looks_cut_off(const struct loss_pass *pass, const struct trail_tip *tip)
 {
     const struct trail_tip *next = tip_trail_find(&pass->tracker->trail, tip->height + 1);
-    if (next != NULL)
+    if (next != nullptr)
         return next->height - tip->height >= LEAP_HEIGHTS &&
                next->seen_at.ms - tip->seen_at.ms >= RACE_MS;
     return !chain_has_cheap_blocks(sharechain_pool(pass->ledger->chain)->chain) &&
@@ -176,7 +176,7 @@ static enum block_place place_by_lender(const struct loss_pass *pass,
                                         const struct ledger_block *block)
 {
     const struct trail_tip *tip = tip_trail_find(&pass->tracker->trail, block->height);
-    if (tip == NULL || tip->height != block->height)
+    if (tip == nullptr || tip->height != block->height)
         return PLACE_OPEN;
     if (!hash_equal(&tip->id, &block->id))
         return PLACE_REPLACED;
@@ -188,7 +188,7 @@ static enum block_place place_by_lender(const struct loss_pass *pass,
 // only with WITNESS_HEADERS.
 static bool is_answer_outdated(const struct loss_pass *pass, const struct ledger_block *block)
 {
-    assert(pass->best != NULL);
+    assert(pass->best != nullptr);
     int64_t height =
         pass->book->tip.height > block->height ? pass->book->tip.height : block->height;
     return block_is_paying(block) &&
@@ -218,7 +218,7 @@ static enum block_place place_of(const struct loss_pass *pass, const struct ledg
     // A daemon counts as behind only after some minutes. Until then, longer headers that contradict
     // it leave the question open.
     enum block_place place = block_is_paying(block) ? PLACE_IN_CHAIN : PLACE_REPLACED;
-    bool is_led = pass->best != NULL && pass->best->height > pass->book->tip.height;
+    bool is_led = pass->best != nullptr && pass->best->height > pass->book->tip.height;
     enum block_place other = is_led ? place_by_headers(pass, block) : PLACE_OPEN;
     return other == PLACE_OPEN || other == place ? place : PLACE_OPEN;
 }
@@ -240,7 +240,7 @@ static void read_reports(const struct loss_pass *pass)
     for (size_t i = 0; i < tracker->reports_ring.count; i++) {
         const struct peer_block_report *report = &tracker->reports[i];
         struct ledger_block *block = map_find(pass->book->by_id, &report->id);
-        if (block == NULL)
+        if (block == nullptr)
             continue;
         block->loss.signs |= report->is_rejected ? SIGN_REJECTED : SIGN_TAKEN;
         if (report->is_handed && !has_cheap_blocks(pass))
@@ -290,7 +290,7 @@ static unsigned observe_rival(const struct loss_pass *pass, const struct ledger_
 static bool has_leapt(const struct loss_pass *pass)
 {
     const struct tip_trail *trail = &pass->tracker->trail;
-    if (pass->best != NULL || pass->tracker->witness != WITNESS_DAEMON || trail->count < 2)
+    if (pass->best != nullptr || pass->tracker->witness != WITNESS_DAEMON || trail->count < 2)
         return false;
     const struct trail_tip *tip = &trail->tips[trail->count - 1], *before = tip - 1;
     return tip->height - before->height >= LEAP_HEIGHTS &&
@@ -301,9 +301,9 @@ static bool has_leapt(const struct loss_pass *pass)
 static bool is_dated_late(const struct loss_pass *pass, const struct ledger_block *block)
 {
     const struct header_node *header = ledger_find_header(pass->ledger, pass->best, block->height);
-    uint32_t rival_time = header != NULL ? header->time : 0;
+    uint32_t rival_time = header != nullptr ? header->time : 0;
     // An auxiliary header is as old as its template, so a race that the node has seen counts more.
-    if (header == NULL && is_of_own_template(block) && !has_sign(block, SIGN_CONTESTED))
+    if (header == nullptr && is_of_own_template(block) && !has_sign(block, SIGN_CONTESTED))
         rival_time = block->loss.rival_time;
     return rival_time != 0 && !has_cheap_blocks(pass) &&
            mined_at(pass, block) - rival_time >
@@ -341,7 +341,7 @@ static bool is_doubted(const struct loss_pass *pass, const struct ledger_block *
         return false;
     // With a tip at the block's height, the place is open only if the lender looks cut off.
     if (has_sign(block, SIGN_WAS_IN_CHAIN))
-        return tip != NULL && tip->height == block->height;
+        return tip != nullptr && tip->height == block->height;
     return !block->find.is_carried && has_waited(pass, block, RESULT_MS) &&
            pass->tracker->began_at.ms - block->loss.seen_at.ms < DOUBT_MS;
 }
@@ -368,10 +368,10 @@ static unsigned observe(const struct loss_pass *pass, const struct ledger_block 
         return signs;
     // The block was the tip itself, so its rival became known with a later one.
     const struct trail_tip *next = tip_trail_find(&tracker->trail, block->height + 1);
-    if (place == PLACE_REPLACED && next != NULL && hash_equal(&reached->id, &block->id))
+    if (place == PLACE_REPLACED && next != nullptr && hash_equal(&reached->id, &block->id))
         reached = next;
     return signs |
-           (reached == NULL ? observe_wait(pass, block) : observe_rival(pass, block, reached));
+           (reached == nullptr ? observe_wait(pass, block) : observe_rival(pass, block, reached));
 }
 
 static bool has_failed_delivery(const struct loss_pass *pass, const struct ledger_block *block)
@@ -501,11 +501,11 @@ static bool follow_witness(const struct loss_pass *pass, const struct ledger_sig
 {
     struct loss_tracker *tracker = pass->tracker;
     const struct block_template *block_template = sight->block_template;
-    enum chain_witness witness = pass->best != NULL ? WITNESS_HEADERS : WITNESS_NONE;
+    enum chain_witness witness = pass->best != nullptr ? WITNESS_HEADERS : WITNESS_NONE;
     struct trail_tip tip = {.seen_at = pass->now.mono};
-    if (block_template != NULL && !block_template_is_borrowed(block_template))
+    if (block_template != nullptr && !block_template_is_borrowed(block_template))
         witness = WITNESS_DAEMON;
-    else if (block_template != NULL && pass->best == NULL)
+    else if (block_template != nullptr && pass->best == nullptr)
         witness = WITNESS_LENDER;
     bool is_new =
         witness != tracker->witness || sight->is_daemon_behind != tracker->is_daemon_behind;
@@ -538,7 +538,7 @@ struct mono_time ledger_find_losses(struct ledger *ledger, enum coin coin,
     const struct loss_pass pass = {.ledger = ledger,
                                    .book = book,
                                    .tracker = tracker,
-                                   .best = coin == COIN_OWN ? best : NULL,
+                                   .best = coin == COIN_OWN ? best : nullptr,
                                    .now = now,
                                    .is_on_dead_tip =
                                        sight->is_daemon_behind && !sight->is_borrowing};
@@ -575,6 +575,6 @@ bool ledger_loss_is_settled(const struct ledger *ledger, const struct ledger_blo
     if (block->loss.verdict == LOSS_UNDELIVERED)
         return has_sign(block, SIGN_REPLACED | SIGN_GIVEN_UP | SIGN_FALSE_BITS) ||
                block_is_refused(block);
-    return block_is_lost_by_fault(block) ||
-           (block->loss.verdict != LOSS_NONE && tip_trail_find(trail, block->height + 1) != NULL);
+    return block_is_lost_by_fault(block) || (block->loss.verdict != LOSS_NONE &&
+                                             tip_trail_find(trail, block->height + 1) != nullptr);
 }

@@ -153,10 +153,10 @@ static void write_find_key(struct coin_merge *coin, const struct ledger_block *f
         return;
     }
     const struct known_find *known = coin->known_count == 0
-                                         ? NULL
+                                         ? nullptr
                                          : bsearch(&find->id, coin->known, coin->known_count,
                                                    sizeof(*known), sorted_compare_hashes);
-    uint64_t number = known != NULL ? known->number : ++coin->last_number;
+    uint64_t number = known != nullptr ? known->number : ++coin->last_number;
     write_u32_be(key, (uint32_t)(number >> 32));
     write_u32_be(key, (uint32_t)number);
 }

@@ -31,7 +31,7 @@ static bool write_payments(struct ledger *ledger, struct ledger_block *block)
 {
     if (!block_is_paying(block) || block_is_disputed(block))
         return payments_set(ledger->store, block, false);
-    if (block->outputs == NULL) // the scan supplies them, or states a gap
+    if (block->outputs == nullptr) // the scan supplies them, or states a gap
         return true;
     // The outputs are stored first: only they lead to the payments if the block is orphaned after
     // a restart. The one output of a solo block is part of its find, or ledger_adopt stores it.

@@ -27,7 +27,7 @@ static void add_solo(struct ledger *ledger, struct ledger_block facts, struct so
     facts.outputs_count = 1;
     facts.payout_script = solo->miner;
     const struct ledger_block *known = ledger_find(ledger, facts.coin, &facts.id);
-    if (known != NULL && block_is_found_here(known))
+    if (known != nullptr && block_is_found_here(known))
         return;
     if (facts.coin == COIN_AUX)
         ledger_add_pair(ledger, &(struct payee){solo->miner, solo->output.script});
@@ -58,12 +58,12 @@ bool ledger_recognise(struct ledger *ledger, struct coin_book *book, int64_t hei
     struct ledger_block *known = ledger_find(ledger, book->coin, &facts.id);
     // A settled orphan gets no more questions, but the daemon has just supplied it as part of its
     // chain.
-    if (known != NULL && !block_is_paying(known))
+    if (known != nullptr && !block_is_paying(known))
         coin_book_recheck(book, known);
     // A block is read again because its records may be incomplete.
-    if (known != NULL && height <= book->scan.height) {
+    if (known != nullptr && height <= book->scan.height) {
         ledger_doubt_records(book, known);
         ledger_pay_out(ledger, known, false);
     }
-    return known == NULL || !block_waits_for_disk(known);
+    return known == nullptr || !block_waits_for_disk(known);
 }

@@ -41,7 +41,7 @@ bool ledger_renew(struct ledger *ledger, int64_t now_s)
     if (!earlier_gaps_load(ledger))
         return false;
     renew_book(ledger, &ledger->books[COIN_OWN], now_s);
-    if (pool->aux_chain == NULL)
+    if (pool->aux_chain == nullptr)
         return true;
     renew_book(ledger, &ledger->books[COIN_AUX], now_s);
     hash_set_empty(&ledger->pairs);

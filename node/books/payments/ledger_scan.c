@@ -275,14 +275,14 @@ static void read_next(struct ledger *ledger, struct coin_book *book, struct byte
     scan->has_skipped = false;
     // Only blocks outside the ledger advance until_s. A block of the ledger may be on a dead tip,
     // and dated long after blocks that the daemon lacks.
-    if (header.time > scan->until_s && ledger_find(ledger, book->coin, &id) == NULL)
+    if (header.time > scan->until_s && ledger_find(ledger, book->coin, &id) == nullptr)
         scan->until_s = header.time;
 }
 
 bool ledger_scan_block(struct ledger *ledger, enum coin coin, const uint8_t *bytes, size_t size)
 {
     struct coin_book *book = &ledger->books[coin];
-    if (bytes == NULL)
+    if (bytes == nullptr)
         return pass(ledger, book, book->scan.height + 1, GAP_NO_BLOCKS);
     read_next(ledger, book, (struct bytes_view){bytes, size});
     ledger_store_progress(ledger, book, PROGRESS_SCAN);
@@ -293,7 +293,7 @@ bool ledger_scan_block(struct ledger *ledger, enum coin coin, const uint8_t *byt
 bool ledger_unread_height(struct ledger *ledger, enum coin coin, int64_t *height)
 {
     struct coin_book *book = &ledger->books[coin];
-    return unread_next(&book->unread, book->tip.height, height) != NULL && book->has_tip;
+    return unread_next(&book->unread, book->tip.height, height) != nullptr && book->has_tip;
 }
 
 // Removes the range if it has no more blocks to read. `header` is that of the block just read, the
@@ -345,10 +345,10 @@ bool ledger_unread_block(struct ledger *ledger, enum coin coin, const uint8_t *b
     struct coin_book *book = &ledger->books[coin];
     int64_t height;
     struct unread_range *range = unread_next(&book->unread, book->tip.height, &height);
-    bool begins_gap = bytes == NULL && unread_refuse(range);
-    if (bytes != NULL)
+    bool begins_gap = bytes == nullptr && unread_refuse(range);
+    if (bytes != nullptr)
         read_unread(ledger, book, range, height, (struct bytes_view){bytes, size});
-    if (bytes != NULL || begins_gap)
+    if (bytes != nullptr || begins_gap)
         ledger_store_progress(ledger, book, PROGRESS_UNREAD);
     return begins_gap;
 }

@@ -108,7 +108,7 @@ static bool describe(const struct ledger *ledger, const struct share *share,
     }
     const struct header_node *prev =
         header_chain_find(sharechain_headers(ledger->chain), &header.prev);
-    if (prev == NULL)
+    if (prev == nullptr)
         return false;
     block->id = block->share;
     block->height = prev->height + 1;
@@ -170,14 +170,14 @@ static enum found find_txid(struct ledger *ledger, const struct share *share,
     struct share_view view;
     if (!sharechain_share(ledger->chain, &block->share, &view))
         return FOUND_NO;
-    const uint8_t *own_aux = share->info.has_aux ? share->info.aux : NULL;
-    const struct coinbase_spec spec = {.height = block->height,
-                                       .is_final = pace_is_fast(view.pace, block->height),
-                                       .aux = share->has_aux_work ? commitment : own_aux,
-                                       .outputs = block->outputs,
-                                       .outputs_count = block->outputs_count,
-                                       .witness_commitment =
-                                           share->has_witness ? &share->witness_commitment : NULL};
+    const uint8_t *own_aux = share->info.has_aux ? share->info.aux : nullptr;
+    const struct coinbase_spec spec = {
+        .height = block->height,
+        .is_final = pace_is_fast(view.pace, block->height),
+        .aux = share->has_aux_work ? commitment : own_aux,
+        .outputs = block->outputs,
+        .outputs_count = block->outputs_count,
+        .witness_commitment = share->has_witness ? &share->witness_commitment : nullptr};
     struct coinbase_prefix prefix;
     struct buffer bytes = buffer_init(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
     coinbase_write_prefix(&spec, &bytes);
@@ -260,7 +260,7 @@ static uint32_t find_true_bits(const struct tip_trail *trail, const struct new_s
 {
     const struct aux_work *aux = &news->share->aux_work;
     const struct trail_tip *prev = tip_trail_find(trail, (int64_t)aux->height - 1);
-    if (prev != NULL && hash_equal(&prev->id, &aux->prev))
+    if (prev != nullptr && hash_equal(&prev->id, &aux->prev))
         return prev->bits == aux->bits ? 0 : prev->bits;
     // A miner without an auxiliary address earns nothing there, and its node may have no template.
     if (news->is_fetched || news->share->info.aux_script.size == 0)

@@ -160,7 +160,8 @@ static inline int64_t ledger_last_time(const struct ledger *ledger)
 {
     return ledger_newest_time(ledger) + DISORDER_S;
 }
-// The header at this height on the branch of `best`. NULL if it is not in memory, or best is NULL.
+// The header at this height on the branch of `best`. nullptr if it is not in memory, or best is
+// nullptr.
 const struct header_node *ledger_find_header(const struct ledger *ledger,
                                              const struct header_node *best, int64_t height);
 

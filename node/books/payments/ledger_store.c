@@ -336,7 +336,7 @@ static bool load_block(void *context, struct bytes_view key, struct bytes_view v
     if (!reader_is_done(&names)) {
         struct ledger_block *block = ledger_find(loading->ledger, read.coin, &read.id);
         enum block_state state = codec_enum(&codec, "state", BLOCK_PENDING, BLOCK_PENDING + 1);
-        if (block != NULL && codec_is_done(&codec))
+        if (block != nullptr && codec_is_done(&codec))
             block->state = state;
         return true;
     }
@@ -356,8 +356,8 @@ static bool load_find(void *context, struct bytes_view key, struct bytes_view va
     struct ledger_block read = {.coin = (number & LEDGER_AUX_NUMBER) != 0 ? COIN_AUX : COIN_OWN,
                                 .find.number = number & ~LEDGER_AUX_NUMBER};
     const struct block_array *found = &ledger->books[read.coin].found;
-    struct ledger_block *last = found->count == 0 ? NULL : found->items[found->count - 1];
-    if (key.size == FIND_KEY_SIZE + 1 && last != NULL && last->find.number == read.find.number) {
+    struct ledger_block *last = found->count == 0 ? nullptr : found->items[found->count - 1];
+    if (key.size == FIND_KEY_SIZE + 1 && last != nullptr && last->find.number == read.find.number) {
         last->find.is_kept = true;
         return true;
     }
@@ -431,7 +431,7 @@ static bool derive_pairs(struct ledger *ledger)
         payments_add_pair(ledger->store,
                           &(struct payee){block->payout_script, block->find.aux_script});
     }
-    enum found has_paid = payments_read_payees(ledger->store, COIN_AUX, NULL, &paid);
+    enum found has_paid = payments_read_payees(ledger->store, COIN_AUX, nullptr, &paid);
     if (has_paid == FOUND_YES)
         payments_mark_unpaired(ledger->store, ledger_last_time(ledger));
     return has_paid != FOUND_LATER;

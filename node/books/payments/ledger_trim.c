@@ -44,7 +44,7 @@ static void forget_outputs(struct ledger *ledger, struct coin_book *book, size_t
     if (block->is_solo) // its output is part of its find
         return;
     free(block->outputs);
-    block->outputs = NULL;
+    block->outputs = nullptr;
     block->outputs_count = 0;
 }
 

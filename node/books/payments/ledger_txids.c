@@ -45,7 +45,7 @@ void ledger_txid_block(struct ledger *ledger, enum coin coin, const uint8_t *byt
     struct block_coinbase coinbase = work->last;
     if (work->step == TXID_WANTED)
         work->step = TXID_SEEKING;
-    if (bytes == NULL || !block_payouts_txid(bytes, size, coin == COIN_AUX, &coinbase.txid)) {
+    if (bytes == nullptr || !block_payouts_txid(bytes, size, coin == COIN_AUX, &coinbase.txid)) {
         work->has_refusal = true;
         // Several refusals in a row point to a pruned daemon, which lacks all older blocks, too.
         work->step = ++work->refusals == REFUSALS_MAX ? TXID_DONE : TXID_SEEKING;

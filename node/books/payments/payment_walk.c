@@ -55,8 +55,8 @@ static bool enter(struct walking *walking, const struct script *script)
     struct payment_walk *walk = walking->walk;
     struct script next = *script;
     enum found found = script_kind(script->bytes, script->size) == SCRIPT_OTHER ? FOUND_NO
-                       : walk->filter == NULL ? FOUND_YES
-                                              : walk->filter(walk->context, script, &next);
+                       : walk->filter == nullptr ? FOUND_YES
+                                                 : walk->filter(walk->context, script, &next);
     walking->early = walking->later = 0;
     switch (found) {
     case FOUND_YES:
@@ -194,12 +194,12 @@ struct known_txid {
 enum found payment_walk_add_txids(struct store *store, const struct payment_walk *walk,
                                   struct payment_list *list)
 {
-    struct known_txid *known = walk->txids == NULL ? NULL : *walk->txids;
+    struct known_txid *known = walk->txids == nullptr ? nullptr : *walk->txids;
     struct payment *missing = memory_new(list->count, sizeof(*missing));
     size_t count = 0;
     for (size_t i = 0; i < list->count; i++) {
         struct payment *at = &list->items[i];
-        if (known != NULL && hash_equal(&known[at->height % KNOWN_MAX].block, &at->id))
+        if (known != nullptr && hash_equal(&known[at->height % KNOWN_MAX].block, &at->id))
             at->txid = known[at->height % KNOWN_MAX].txid;
         if (hash_is_zero(&at->txid))
             missing[count++] = *at;
@@ -209,8 +209,8 @@ enum found payment_walk_add_txids(struct store *store, const struct payment_walk
     for (size_t i = 0; i < list->count; i++) {
         struct payment *at = &list->items[i];
         const struct payment *same = bsearch(at, missing, count, sizeof(*at), compare_heights);
-        at->txid = same != NULL ? same->txid : at->txid;
-        if (known != NULL)
+        at->txid = same != nullptr ? same->txid : at->txid;
+        if (known != nullptr)
             known[at->height % KNOWN_MAX] = (struct known_txid){at->id, at->txid};
     }
     free(missing);
@@ -265,10 +265,10 @@ enum found payment_walk_read(struct store *store, struct payment_walk *walk,
     if ((walking.is_late && !has_moved) ||
         (!walk->omits_txids && payment_walk_add_txids(store, walk, &page->payments) == FOUND_LATER))
         return FOUND_LATER;
-    if (walk->txids != NULL && walk->is_done) {
+    if (walk->txids != nullptr && walk->is_done) {
         free(*walk->txids);
-        *walk->txids = NULL;
-    } else if (walk->txids != NULL && *walk->txids == NULL) {
+        *walk->txids = nullptr;
+    } else if (walk->txids != nullptr && *walk->txids == nullptr) {
         *walk->txids = memory_new(KNOWN_MAX, sizeof(**walk->txids));
     }
     return page->runs_count > 0 ? FOUND_YES : FOUND_NO;
@@ -288,7 +288,7 @@ bool payment_walk_resume(struct payment_walk *walk, const char *text)
     *cursor = (struct payment_cursor){
         .height_max = UINT32_MAX, .key = {(uint8_t)walk->coin}, .key_size = 1};
     walk->is_done = false;
-    if (text == NULL)
+    if (text == nullptr)
         return true;
     size_t size = strlen(text) / 2;
     if (size > sizeof(bytes) || !hex_decode(text, strlen(text), bytes, size))
@@ -305,11 +305,11 @@ bool payment_walk_resume_script(struct payment_walk *walk, struct script *script
 {
     walk->filter = filter_script;
     walk->context = script;
-    payment_walk_resume(walk, NULL);
+    payment_walk_resume(walk, nullptr);
     jump(&(struct walking){.walk = walk}, script, 0);
     const struct payment_cursor first = walk->cursor;
-    return text == NULL || (payment_walk_resume(walk, text) &&
-                            memcmp(walk->cursor.key, first.key, first.key_size - 4) == 0);
+    return text == nullptr || (payment_walk_resume(walk, text) &&
+                               memcmp(walk->cursor.key, first.key, first.key_size - 4) == 0);
 }
 
 void payment_walk_write_cursor(const struct payment_walk *walk, char out[PAYMENT_WALK_CURSOR_SIZE])

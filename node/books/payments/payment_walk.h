@@ -32,11 +32,11 @@ typedef enum found payment_walk_filter(void *context, const struct script *scrip
 struct payment_walk {
     enum coin coin;
     int64_t since_s, end_s;
-    payment_walk_filter *filter; // NULL: all scripts
+    payment_walk_filter *filter; // nullptr: all scripts
     void *context;
     bool omits_txids;
     // Keeps txids between the pages, or each payment of a long history would cost a read of the
-    // store. Walks may share it, and the last page frees it. NULL: none are kept.
+    // store. Walks may share it, and the last page frees it. nullptr: none are kept.
     struct known_txid **txids;
     size_t count_max; // of a page; 0: PAYMENT_WALK_PAGE_MAX
     struct payment_cursor cursor;
@@ -55,7 +55,7 @@ struct payment_page {
     size_t runs_count, runs_capacity;
 };
 
-// Sets the cursor from its text, or for NULL to the beginning. False if the text is invalid.
+// Sets the cursor from its text, or for nullptr to the beginning. False if the text is invalid.
 bool payment_walk_resume(struct payment_walk *walk, const char *text);
 // The same for a walk over one script, which it borrows. False also for another script's cursor.
 bool payment_walk_resume_script(struct payment_walk *walk, struct script *script, const char *text);

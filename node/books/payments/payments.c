@@ -193,7 +193,7 @@ static enum found read_scripts(struct store *store, struct script_keys keys,
                                const struct script *after, struct payments_scripts *page)
 {
     enum found found;
-    if (after != NULL)
+    if (after != nullptr)
         keys.script = *after;
     page->count = 0;
     while ((found = next_script(store, &keys)) == FOUND_YES && page->count < PAYMENTS_SCRIPTS_MAX)
@@ -222,7 +222,7 @@ static void put_pair(struct store *store, enum record_kind kind, const struct sc
 
 void payments_add_pair(struct store *store, const struct payee *payee)
 {
-    if (store == NULL || payee->aux.size == 0)
+    if (store == nullptr || payee->aux.size == 0)
         return;
     if (payee->payout.size == 0) {
         record_put(store, RECORD_AUX_LOGIN, (struct bytes_view){payee->aux.bytes, payee->aux.size},
@@ -299,7 +299,7 @@ enum found payments_check_pair(struct store *store, struct script *paired)
     if (found == FOUND_NO)
         record_remove(store, RECORD_UNPAIRED, RECORD_NO_KEY);
     if (found == FOUND_YES)
-        found = payments_read_payouts(store, &paid.script, NULL, &payouts);
+        found = payments_read_payouts(store, &paid.script, nullptr, &payouts);
     if (found != FOUND_YES)
         return found;
     // A repair may have lost the other record of a pair.

@@ -57,7 +57,7 @@ struct payments_scripts {
 };
 
 // Reads the scripts that have payments in this coin, at one read of the store each. after: the last
-// one of the previous page; NULL: from the first on. FOUND_NO: the page is empty.
+// one of the previous page; nullptr: from the first on. FOUND_NO: the page is empty.
 enum found payments_read_payees(struct store *store, enum coin coin, const struct script *after,
                                 struct payments_scripts *page);
 

@@ -33,7 +33,7 @@ bool tip_trail_add(struct tip_trail *trail, const struct trail_tip *tip)
 const struct trail_tip *tip_trail_find(const struct tip_trail *trail, int64_t height)
 {
     size_t i = index_of(trail, height);
-    return i < trail->count ? &trail->tips[i] : NULL;
+    return i < trail->count ? &trail->tips[i] : nullptr;
 }
 
 bool tip_trail_is_met(const struct tip_trail *trail, const struct hash256 *pow)

@@ -24,7 +24,7 @@ struct tip_trail {
 
 // Adds the present tip, which replaces those of its height and above. False if it is not new.
 bool tip_trail_add(struct tip_trail *trail, const struct trail_tip *tip);
-// The first tip at this height or above; NULL if the chain ends below it.
+// The first tip at this height or above; nullptr if the chain ends below it.
 const struct trail_tip *tip_trail_find(const struct tip_trail *trail, int64_t height);
 // True if this proof-of-work hash meets the bits of any of the templates.
 bool tip_trail_is_met(const struct tip_trail *trail, const struct hash256 *pow);

@@ -51,17 +51,18 @@ static void keep_within_limit(struct unread *unread)
 
 bool unread_add(struct unread *unread, const struct unread_range *range)
 {
-    struct unread_range *last = unread->count == 0 ? NULL : &unread->items[unread->count - 1];
+    struct unread_range *last = unread->count == 0 ? nullptr : &unread->items[unread->count - 1];
     // A range that is known only by its times has bounds instead of heights, so it joins no other.
-    if (last != NULL && last->stop_s == 0 && range->stop_s == 0 && last->high + 1 >= range->low) {
+    if (last != nullptr && last->stop_s == 0 && range->stop_s == 0 &&
+        last->high + 1 >= range->low) {
         bool is_new = last->cause != range->cause;
         join(last, range);
         return is_new;
     }
     // A failing disk brings one repair after another, and their blocks are read only once.
     struct unread_range *first = unread->items;
-    if (last != NULL && first->stop_s != 0 && range->stop_s != 0 && first->cause == range->cause &&
-        first->since_s == range->since_s) {
+    if (last != nullptr && first->stop_s != 0 && range->stop_s != 0 &&
+        first->cause == range->cause && first->since_s == range->since_s) {
         join(first, range);
         return false;
     }
@@ -86,8 +87,9 @@ bool unread_end(struct unread *unread, int64_t time_s)
 
 bool unread_has_open_outage(const struct unread *unread)
 {
-    const struct unread_range *last = unread->count == 0 ? NULL : &unread->items[unread->count - 1];
-    return last != NULL && last->until_s == 0 && last->cause == GAP_NO_DAEMON;
+    const struct unread_range *last =
+        unread->count == 0 ? nullptr : &unread->items[unread->count - 1];
+    return last != nullptr && last->until_s == 0 && last->cause == GAP_NO_DAEMON;
 }
 
 // A range is read from the top down, past the blocks that were refused.
@@ -104,7 +106,7 @@ struct unread_range *unread_next(struct unread *unread, int64_t tip_height, int6
         if (range->refusals < REFUSALS_MAX && *height >= range->low && *height <= tip_height)
             return range;
     }
-    return NULL;
+    return nullptr;
 }
 
 bool unread_refuse(struct unread_range *range)

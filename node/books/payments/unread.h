@@ -43,7 +43,7 @@ bool unread_end(struct unread *unread, int64_t time_s);
 // True if the scan has skipped the blocks of an outage, and has not requested a block since.
 bool unread_has_open_outage(const struct unread *unread);
 
-// The newest range that has a block to request, and that block's height. NULL if there is none.
+// The newest range that has a block to request, and that block's height. nullptr if there is none.
 struct unread_range *unread_next(struct unread *unread, int64_t tip_height, int64_t *height);
 // Records that no daemon supplies the block of unread_next. True if this changes the cause of the
 // gap.

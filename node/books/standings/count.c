@@ -54,7 +54,7 @@ struct standings_row *state_row(struct standings_state *state, enum standings_su
 {
     struct hash256 key = row_key(subject, script, team);
     struct standings_row *row = map_find(state->keys, &key);
-    if (row != NULL)
+    if (row != nullptr)
         return row;
     row = memory_new(1, sizeof(*row));
     row->subject = subject;
@@ -145,12 +145,12 @@ static struct credited_work *tally_at(struct credited_work *ring, size_t count, 
     return tally;
 }
 
-// share: NULL for a fee.
+// share: nullptr for a fee.
 static void tally_add(struct credited_work *tally, const struct u256 *work,
                       const struct counted_share *share)
 {
     tally->work = u256_add(&tally->work, work);
-    if (share == NULL)
+    if (share == nullptr)
         return;
     if (tally->shares == 0 || target_hash_is_lower(&share->pow, &tally->best))
         tally->best = share->pow;
@@ -174,7 +174,7 @@ static void row_add(struct standings_row *row, uint32_t time, const struct u256 
     tally_add(tally_at(row->hours, HOURS_COUNT, time / HOUR_S), work, share);
     tally_add(tally_at(row->days, DAYS_COUNT, time / DAY_S), work, share);
     tally_add(&row->all, work, share);
-    if (share == NULL)
+    if (share == nullptr)
         return;
     if (row->first_at == 0)
         row->first_at = time;
@@ -278,8 +278,8 @@ void state_count(struct standings_state *state, const struct counted_link *link)
     if (!u256_is_zero(&fees)) {
         const struct counted_share *own = &link->shares[0];
         row_add(state_row(state, STANDINGS_ADDRESSES, &own->script, &own->team), link->time, &fees,
-                NULL);
-        team_add(state, link->time, &fees, own, NULL);
+                nullptr);
+        team_add(state, link->time, &fees, own, nullptr);
     }
     round_count(&state->at.round, link);
     state->at.height = link->height;

@@ -42,7 +42,7 @@ struct standings_pace standings_pace(const struct standings *standings, const st
     const struct standings_state *state = standings_state(standings);
     const struct standings_row *row =
         state_find(state, STANDINGS_ADDRESSES, script, &(struct team){.name = ""});
-    if (row == NULL)
+    if (row == nullptr)
         return (struct standings_pace){.shares = 0};
     struct standings_pace pace = sum_recent(row, state->at.time);
     double work = pace.work;
@@ -62,7 +62,7 @@ struct standings_day standings_day(const struct standings *standings, const stru
     const struct standings_row *row = state_find(standings_state(standings), STANDINGS_ADDRESSES,
                                                  script, &(struct team){.name = ""});
     struct standings_pace sum = {.shares = 0};
-    if (row != NULL)
+    if (row != nullptr)
         add_tally(&sum, row->days, DAYS_COUNT, (uint32_t)day);
     return (struct standings_day){sum.work, sum.shares};
 }

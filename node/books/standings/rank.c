@@ -87,9 +87,9 @@ bool standings_find(const struct standings *standings, const struct standings_en
 {
     const struct standings_state *state = standings_state(standings);
     const struct standings_row *row = state_find(state, who->subject, &who->script, &who->team);
-    if (row != NULL)
+    if (row != nullptr)
         fill_entry(standings, row, period, found);
-    return row != NULL;
+    return row != nullptr;
 }
 
 size_t standings_members(const struct standings *standings, const struct team *team)
@@ -110,18 +110,18 @@ bool standings_main_team(const struct standings *standings, const struct script 
                          struct team *team)
 {
     const struct standings_state *state = standings_state(standings);
-    const struct standings_row *main = NULL;
+    const struct standings_row *main = nullptr;
     for (size_t i = 0; i < state->rows_count; i++) {
         const struct standings_row *row = state->rows[i];
         if (row->subject != STANDINGS_MEMBERS || !script_equal(&row->script, script))
             continue;
-        int order = main == NULL ? 1 : u256_compare(&row->all.work, &main->all.work);
+        int order = main == nullptr ? 1 : u256_compare(&row->all.work, &main->all.work);
         if (order > 0 || (order == 0 && strcmp(row->team.name, main->team.name) < 0))
             main = row;
     }
-    if (main != NULL)
+    if (main != nullptr)
         *team = main->team;
-    return main != NULL;
+    return main != nullptr;
 }
 
 struct u256 standings_work(const struct standings *standings, enum standings_period period)

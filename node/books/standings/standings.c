@@ -47,7 +47,7 @@ const char *milestone_kind_text(enum milestone_kind kind)
 
 static void counted_link_free(struct counted_link *link)
 {
-    if (link != NULL)
+    if (link != nullptr)
         free(link->shares);
     free(link);
 }
@@ -70,20 +70,20 @@ static void note_share(void *context, const struct credited_share *credited)
     team_from_tag(credited->node_tag, &share->team);
 }
 
-// The link of the best chain at this height, from memory or from the chain; NULL if unavailable.
+// The link of the best chain at this height, from memory or from the chain; nullptr if unavailable.
 static const struct counted_link *link_read(struct standings *standings, uint32_t height)
 {
     struct link_view view;
     struct counted_link **cached = &standings->read[height % READ_COUNT];
     if (!sharechain_link_at(standings->chain, height, &view))
-        return NULL;
-    if (*cached != NULL && hash_equal(&(*cached)->id, &view.id))
+        return nullptr;
+    if (*cached != nullptr && hash_equal(&(*cached)->id, &view.id))
         return *cached;
     struct counted_link *link = memory_new(1, sizeof(*link));
     *link = (struct counted_link){.id = view.id, .height = view.height, .time = view.time};
     if (sharechain_link_shares(standings->chain, &view.id, note_share, link) != FOUND_YES) {
         counted_link_free(link);
-        return NULL;
+        return nullptr;
     }
     standings->effort += READ_EFFORT * link->shares_count;
     counted_link_free(*cached);
@@ -176,7 +176,7 @@ static bool count_to(struct standings *standings, struct standings_state *state,
 {
     while (state->at.height < height && standings->effort < STEP_EFFORT) {
         const struct counted_link *link = link_read(standings, state->at.height + 1);
-        if (link == NULL)
+        if (link == nullptr)
             return false;
         state_count(state, link);
         standings->effort += link->shares_count;
@@ -261,12 +261,12 @@ struct standings *standings_new(const struct env *env, struct sharechain *chain,
     if (saved_load(&standings->saved, chain, &standings->settled))
         return standings;
     standings_free(standings);
-    return NULL;
+    return nullptr;
 }
 
 void standings_free(struct standings *standings)
 {
-    if (standings == NULL)
+    if (standings == nullptr)
         return;
     for (size_t i = 0; i < READ_COUNT; i++)
         counted_link_free(standings->read[i]);

@@ -22,8 +22,8 @@
 
 struct standings;
 
-// env and chain are borrowed; the chain is loaded. store: that of the chain, or NULL to save no
-// states. Returns NULL if the store cannot be read.
+// env and chain are borrowed; the chain is loaded. store: that of the chain, or nullptr to save no
+// states. Returns nullptr if the store cannot be read.
 struct standings *standings_new(const struct env *env, struct sharechain *chain,
                                 struct store *store);
 void standings_free(struct standings *standings);

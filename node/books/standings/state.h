@@ -103,7 +103,7 @@ bool state_decode(struct standings_state *state, const uint8_t *bytes, size_t si
 
 // store.c
 struct saved_states {
-    struct store *store; // NULL: nothing is saved
+    struct store *store; // nullptr: nothing is saved
     unsigned slot;       // of the next save, or of the one in progress
     bool has_wholes;     // the store has states of an earlier release
     bool is_saving;

@@ -70,7 +70,7 @@ static bool is_better(const struct sharechain *chain, const struct standings_sta
 bool saved_load(struct saved_states *saved, const struct sharechain *chain,
                 struct standings_state *state)
 {
-    for (unsigned source = 0; saved->store != NULL && source < SLOTS_COUNT + WHOLES_COUNT;
+    for (unsigned source = 0; saved->store != nullptr && source < SLOTS_COUNT + WHOLES_COUNT;
          source++) {
         struct standings_state stored = {.env = state->env};
         enum found found = read_state(saved, source, &stored);
@@ -87,7 +87,7 @@ bool saved_load(struct saved_states *saved, const struct sharechain *chain,
 
 void saved_begin(struct saved_states *saved, const struct standings_state *state)
 {
-    if (saved->store == NULL)
+    if (saved->store == nullptr)
         return;
     saved->is_saving = true;
     saved->pieces_count = 0;

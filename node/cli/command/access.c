@@ -15,12 +15,12 @@
 #define LINE_SIZE 1024
 #define NAME_SIZE 64
 
-// Sends the request. NULL after an error, which has been reported.
+// Sends the request. nullptr after an error, which has been reported.
 static struct json *get_answer(struct access_client *client)
 {
     struct error error;
     struct json *json = access_client_answer(client, &error);
-    if (json == NULL)
+    if (json == nullptr)
         command_fail(EXIT_FAILED, "%s", error.text);
     return json;
 }
@@ -29,7 +29,7 @@ static struct json *get_answer(struct access_client *client)
 static int change(struct access_client *client, const char *done)
 {
     struct json *json = get_answer(client);
-    if (json == NULL)
+    if (json == nullptr)
         return EXIT_FAILED;
     json_free(json);
     printf("%s\n", done);
@@ -56,27 +56,27 @@ static bool read_new_password(char hash[PASSWORD_HASH_SIZE])
         error_prefix(&unread, "cannot be read from standard input: ");
         wrong = unread.text;
     }
-    if (wrong == NULL && is_terminal &&
+    if (wrong == nullptr && is_terminal &&
         (!password_prompt_read("Repeat password: ", second, &unread) || strcmp(first, second) != 0))
         wrong = "differs from the repeated one";
-    if (wrong == NULL) {
+    if (wrong == nullptr) {
         snprintf(job.fresh, sizeof(job.fresh), "%.128s", first);
         password_job_run(&job);
-        wrong = job.hash[0] == '\0' ? "cannot be hashed: out of memory" : NULL;
+        wrong = job.hash[0] == '\0' ? "cannot be hashed: out of memory" : nullptr;
     }
     sodium_memzero(first, sizeof(first));
     sodium_memzero(second, sizeof(second));
-    if (wrong != NULL)
+    if (wrong != nullptr)
         command_fail(EXIT_FAILED, "the password %s", wrong);
     snprintf(hash, PASSWORD_HASH_SIZE, "%s", job.hash);
-    return wrong == NULL;
+    return wrong == nullptr;
 }
 
 static int account_add(const struct command_line *line, struct access_client *client)
 {
     char hash[PASSWORD_HASH_SIZE];
     const char *role = command_line_value(line, "role");
-    if (role == NULL)
+    if (role == nullptr)
         return command_fail(EXIT_MISUSED, "--role is missing; use --role viewer, operator or "
                                           "admin");
     if (!read_new_password(hash))
@@ -92,7 +92,7 @@ static int account_list(const struct command_line *, struct access_client *clien
 {
     access_client_request(client, "accounts");
     struct json *json = get_answer(client);
-    if (json == NULL)
+    if (json == nullptr)
         return EXIT_FAILED;
     struct text_table *table = show_accounts_table(json_root(json));
     json_free(json);
@@ -127,7 +127,7 @@ static int account_totp(const struct command_line *line, struct access_client *c
     }
     json_write_text(access_client_request(client, "accounts/totp"), "name", name);
     struct json *json = get_answer(client);
-    if (json == NULL)
+    if (json == nullptr)
         return EXIT_FAILED;
     text_of(json_root(json), "secret", secret, sizeof(secret));
     text_of(json_root(json), "uri", uri, sizeof(uri));
@@ -155,11 +155,11 @@ static int run_verb(const struct verb *verbs, const struct command_line *line)
 {
     struct error error;
     struct access_client *client = access_client_open(line->config.data, &error);
-    if (client == NULL) {
+    if (client == nullptr) {
         command_fail_unreached(line, error.text);
         return EXIT_FAILED;
     }
-    while (line->verb != NULL && strcmp(verbs->name, line->verb->name) != 0)
+    while (line->verb != nullptr && strcmp(verbs->name, line->verb->name) != 0)
         verbs++;
     int status = verbs->run(line, client);
     access_client_close(client);
@@ -182,10 +182,10 @@ static int token_create(const struct command_line *line, struct access_client *c
     int64_t seconds = 0;
     const char *role = command_line_value(line, "role"), *label = command_line_value(line, "label");
     const char *expires = command_line_value(line, "expires");
-    if (role == NULL || label == NULL)
+    if (role == nullptr || label == nullptr)
         return command_fail(EXIT_MISUSED, "--role or --label is missing; use --role viewer, "
                                           "operator or admin, and --label TEXT");
-    if (expires != NULL && strcmp(expires, "never") != 0 &&
+    if (expires != nullptr && strcmp(expires, "never") != 0 &&
         !units_parse_duration(expires, &seconds))
         return command_fail(
             EXIT_MISUSED,
@@ -193,10 +193,10 @@ static int token_create(const struct command_line *line, struct access_client *c
     struct json_writer *request = access_client_request(client, "tokens/create");
     json_write_text(request, "label", label);
     json_write_text(request, "role", role);
-    if (expires != NULL)
+    if (expires != nullptr)
         json_write_i64(request, "expires_s", seconds);
     struct json *json = get_answer(client);
-    if (json == NULL)
+    if (json == nullptr)
         return EXIT_FAILED;
     text_of(json_root(json), "token", token, sizeof(token));
     json_free(json);
@@ -212,7 +212,7 @@ static int token_list(const struct command_line *, struct access_client *client)
 {
     access_client_request(client, "tokens");
     struct json *json = get_answer(client);
-    if (json == NULL)
+    if (json == nullptr)
         return EXIT_FAILED;
     struct text_table *table = show_tokens_table(json_root(json));
     json_free(json);
@@ -236,9 +236,10 @@ int command_token(struct command_line *line)
 static int audit_show(const struct command_line *line, struct access_client *client)
 {
     const char *limit = command_line_value(line, "limit");
-    json_write_text(access_client_request(client, "audit"), "limit", limit != NULL ? limit : "50");
+    json_write_text(access_client_request(client, "audit"), "limit",
+                    limit != nullptr ? limit : "50");
     struct json *json = get_answer(client);
-    if (json == NULL)
+    if (json == nullptr)
         return EXIT_FAILED;
     struct text_table *table = show_audit_table(json_root(json));
     json_free(json);

@@ -95,7 +95,7 @@ static int sign(const struct command_line *line, const struct env *env,
     struct error error;
     int64_t lifetime_s = LIFETIME_S;
     // The lower bound catches "90" and "6m", which mean seconds and minutes.
-    if (length != NULL && (!units_parse_duration(length, &lifetime_s) || lifetime_s < DAY_S))
+    if (length != nullptr && (!units_parse_duration(length, &lifetime_s) || lifetime_s < DAY_S))
         return command_fail(EXIT_MISUSED, "--for: \"%.60s\" must be from 1d to 3650d, such as 90d",
                             length);
     // The message does not repeat the argument, which may be a secret that was pasted by mistake.
@@ -106,7 +106,7 @@ static int sign(const struct command_line *line, const struct env *env,
                             "\", and \"shoal certificate request\" prints it at the node");
     if (!read_key(line->arguments[0], secret, &error))
         return command_fail(EXIT_FAILED, "%s", error.text);
-    if (!v2_certificate_set_period(&certificate.sent, net_wall_clock(NULL), lifetime_s))
+    if (!v2_certificate_set_period(&certificate.sent, net_wall_clock(nullptr), lifetime_s))
         return command_fail(EXIT_FAILED, "the clock of this machine is wrong; set it first");
     certificate.authority = public_text(secret, authority);
     // Server and authority key files have the same format, so they can be mixed up. A node that

@@ -41,7 +41,7 @@ static bool take_answer(struct node_client *client, struct command_block *block,
                         struct error *error)
 {
     struct json *json = node_client_answer(client, error);
-    if (json == NULL)
+    if (json == nullptr)
         return false;
     struct json_value root = json_root(json);
     bool is_good = take_from(json_get(root, "blocks"), block, error) &&
@@ -64,8 +64,8 @@ static bool has_aux_chain(struct node_client *client)
 {
     struct error ignored; // the next request fails in the same way
     struct json *status = node_client_get(client, "status", &ignored);
-    bool has_aux =
-        status != NULL && json_is_text(json_get(json_get(json_root(status), "pool"), "aux_chain"));
+    bool has_aux = status != nullptr &&
+                   json_is_text(json_get(json_get(json_root(status), "pool"), "aux_chain"));
     json_free(status);
     return has_aux;
 }

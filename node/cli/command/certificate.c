@@ -42,8 +42,8 @@ static bool find_authority(const char *data, struct node_client *node, char out[
 {
     struct curve_x key;
     struct error ignored;
-    struct json *status = node == NULL ? NULL : node_client_get(node, "status", &ignored);
-    bool is_found = status != NULL &&
+    struct json *status = node == nullptr ? nullptr : node_client_get(node, "status", &ignored);
+    bool is_found = status != nullptr &&
                     json_to_text(json_get(json_get(json_root(status), "stratum"), "authority_key"),
                                  out, V2_URL_KEY_SIZE);
     json_free(status);
@@ -70,7 +70,7 @@ static bool save(const struct command_line *line, struct node_client *node,
                          "all miners with Stratum V2",
                          signer, present);
     backup_use_rights_of(data);
-    bool is_saved = v2_keys_install(data, certificate, net_wall_clock(NULL), error);
+    bool is_saved = v2_keys_install(data, certificate, net_wall_clock(nullptr), error);
     backup_use_own_rights();
     return is_saved;
 }
@@ -102,9 +102,9 @@ static int install(const struct command_line *line, struct node_client *node)
         return command_fail(EXIT_FAILED, "not installed: %s", error.text);
     calendar_write_time(certificate.sent.valid_until, 0, until);
     printf("installed; valid until %s UTC\n", until);
-    if (node == NULL)
+    if (node == nullptr)
         printf("no node runs; its next start uses the certificate\n");
-    int status = node == NULL ? EXIT_OK : command_operate_reload(node);
+    int status = node == nullptr ? EXIT_OK : command_operate_reload(node);
     fflush(stdout);
     if (status == EXIT_OK && backup_has(line->config.data, AUTHORITY_FILE_NAME))
         fprintf(stderr,

@@ -20,27 +20,27 @@ typedef void flag_visit(struct buffer *out, const struct completion_flag *flag);
 static void visit_options(const struct command_option *options, flag_visit *visit,
                           struct buffer *out)
 {
-    for (; options != NULL && options->name != NULL; options++)
+    for (; options != nullptr && options->name != nullptr; options++)
         visit(out, &(struct completion_flag){options->name, options->value, options->meaning});
 }
 
-// All flags of a command and of one of its verbs (NULL: none).
+// All flags of a command and of one of its verbs (nullptr: none).
 static void visit_flags(const struct command *command, const struct command_verb *verb,
                         flag_visit *visit, struct buffer *out)
 {
     struct command_pool_key key;
     visit_options(command->options, visit, out);
-    if (verb != NULL)
+    if (verb != nullptr)
         visit_options(verb->options, visit, out);
     const struct config_row *row;
-    for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
+    for (size_t i = 0; (row = config_row(i)) != nullptr; i++) {
         bool is_shown = command->keys == COMMAND_KEYS_ALL ||
                         (command->keys == COMMAND_KEYS_DATA &&
                          (strcmp(row->name, "data") == 0 || strcmp(row->name, "config") == 0));
         if (is_shown)
             visit(out, &(struct completion_flag){row->name, row->value_name, row->help});
     }
-    for (size_t i = 0; verb != NULL && verb->takes_pool_keys && command_pool_key(i, &key); i++)
+    for (size_t i = 0; verb != nullptr && verb->takes_pool_keys && command_pool_key(i, &key); i++)
         visit(out, &(struct completion_flag){key.flag, "VALUE", key.info.meaning});
 }
 
@@ -57,11 +57,11 @@ enum value_kind {
 // The kind of a flag's value or of an argument, with or without brackets.
 static enum value_kind value_kind(const char *value)
 {
-    if (value == NULL || value[0] == '\0')
+    if (value == nullptr || value[0] == '\0')
         return VALUE_NONE;
     const char *name = value + (value[0] == '[' ? 1 : 0);
     size_t size = strcspn(name, " ]");
-    if (strchr(value, '|') != NULL && strchr(value, ' ') == NULL)
+    if (strchr(value, '|') != nullptr && strchr(value, ' ') == nullptr)
         return VALUE_CHOICES;
     if (size == 4 && strncmp(name, "FILE", 4) == 0)
         return VALUE_FILE;
@@ -84,7 +84,7 @@ static void write_choices(struct buffer *out, const char *value)
 static void write_pools(struct buffer *out, const char *before, const char *after)
 {
     write_text(out, before);
-    for (size_t i = 0; pool_built_in_name(i) != NULL; i++)
+    for (size_t i = 0; pool_built_in_name(i) != nullptr; i++)
         write_format(out, "%s%s", i == 0 ? "" : " ", pool_built_in_name(i));
     write_text(out, after);
 }
@@ -92,7 +92,7 @@ static void write_pools(struct buffer *out, const char *before, const char *afte
 static void write_topics(struct buffer *out, const char *before, const char *after)
 {
     write_text(out, before);
-    for (const struct config_topic *topic = config_topics; topic->name != NULL; topic++)
+    for (const struct config_topic *topic = config_topics; topic->name != nullptr; topic++)
         write_format(out, " %s", topic->name);
     write_text(out, after);
 }
@@ -141,26 +141,26 @@ static void bash_branch(struct buffer *out, const struct command *command,
                         const struct command_verb *verb)
 {
     write_format(out, "    '%s %s')\n        flags='", command->name,
-                 verb == NULL ? "" : verb->name);
+                 verb == nullptr ? "" : verb->name);
     visit_flags(command, verb, bash_flag, out);
     write_text(out, " --help'\n        case $prev in\n");
     visit_flags(command, verb, bash_value, out);
     write_text(out, "        esac\n");
-    bash_words(out, verb == NULL ? command->arguments : verb->arguments);
+    bash_words(out, verb == nullptr ? command->arguments : verb->arguments);
     write_text(out, "        ;;\n");
 }
 
 static void bash_command(struct buffer *out, const struct command *command)
 {
-    if (command->verbs == NULL) {
-        bash_branch(out, command, NULL);
+    if (command->verbs == nullptr) {
+        bash_branch(out, command, nullptr);
         return;
     }
     write_format(out, "    '%s ') words='", command->name);
-    for (const struct command_verb *verb = command->verbs; verb->name != NULL; verb++)
+    for (const struct command_verb *verb = command->verbs; verb->name != nullptr; verb++)
         write_format(out, "%s%s", verb == command->verbs ? "" : " ", verb->name);
     write_text(out, "' flags=--help ;;\n");
-    for (const struct command_verb *verb = command->verbs; verb->name != NULL; verb++)
+    for (const struct command_verb *verb = command->verbs; verb->name != nullptr; verb++)
         bash_branch(out, command, verb);
 }
 
@@ -201,17 +201,17 @@ static void write_bash(const struct command *commands, struct buffer *out)
 {
     write_text(out, bash_begin);
     write_text(out, "    commands='");
-    for (const struct command *command = commands; command->name != NULL; command++)
+    for (const struct command *command = commands; command->name != nullptr; command++)
         write_format(out, "%s%s", command == commands ? "" : " ", command->name);
     write_text(out, "'\n");
     write_text(out, bash_middle);
-    for (const struct command *command = commands; command->name != NULL; command++) {
-        if (command->verbs != NULL)
+    for (const struct command *command = commands; command->name != nullptr; command++) {
+        if (command->verbs != nullptr)
             write_format(out, "    %s) [ \"$COMP_CWORD\" -eq 2 ] || verb=${COMP_WORDS[2]} ;;\n",
                          command->name);
     }
     write_text(out, "    esac\n    case \"${COMP_WORDS[1]} $verb\" in\n");
-    for (const struct command *command = commands; command->name != NULL; command++)
+    for (const struct command *command = commands; command->name != nullptr; command++)
         bash_command(out, command);
     write_text(out, bash_end);
 }
@@ -221,7 +221,7 @@ static void write_quoted(struct buffer *out, const char *text, const char *escap
     for (const char *c = text; *c != '\0'; c++) {
         if (*c == '\'')
             write_text(out, "'\\''");
-        else if (strchr(escaped, *c) != NULL)
+        else if (strchr(escaped, *c) != nullptr)
             write_format(out, "\\%c", *c);
         else
             write_u8(out, (uint8_t)*c);
@@ -233,8 +233,8 @@ static void write_meaning(struct buffer *out, const char *text, const char *esca
 {
     char first[COMMAND_SENTENCE_SIZE];
     const char *end = strstr(text, ". ");
-    snprintf(first, sizeof(first), "%.*s", (int)(end == NULL ? strlen(text) : (size_t)(end - text)),
-             text);
+    snprintf(first, sizeof(first), "%.*s",
+             (int)(end == nullptr ? strlen(text) : (size_t)(end - text)), text);
     write_quoted(out, first, escaped);
 }
 
@@ -280,9 +280,9 @@ static void zsh_flag(struct buffer *out, const struct completion_flag *flag)
 static void zsh_branch(struct buffer *out, const struct command *command,
                        const struct command_verb *verb)
 {
-    const char *arguments = verb == NULL ? command->arguments : verb->arguments;
+    const char *arguments = verb == nullptr ? command->arguments : verb->arguments;
     write_format(out, "    '%s %s')\n        _arguments '--help[show help]'", command->name,
-                 verb == NULL ? "" : verb->name);
+                 verb == nullptr ? "" : verb->name);
     visit_flags(command, verb, zsh_flag, out);
     if (value_kind(arguments) == VALUE_COMMAND) {
         write_topics(out, " \\\n            \"1:command:(${(j: :)commands%%:*}", ")\"");
@@ -303,15 +303,15 @@ static void zsh_entry(struct buffer *out, const char *name, const char *meaning)
 
 static void zsh_command(struct buffer *out, const struct command *command)
 {
-    if (command->verbs == NULL) {
-        zsh_branch(out, command, NULL);
+    if (command->verbs == nullptr) {
+        zsh_branch(out, command, nullptr);
         return;
     }
     write_format(out, "    '%s ')\n        verbs=(\n", command->name);
-    for (const struct command_verb *verb = command->verbs; verb->name != NULL; verb++)
+    for (const struct command_verb *verb = command->verbs; verb->name != nullptr; verb++)
         zsh_entry(out, verb->name, verb->meaning);
     write_text(out, "        )\n        _describe 'subcommand' verbs ;;\n");
-    for (const struct command_verb *verb = command->verbs; verb->name != NULL; verb++)
+    for (const struct command_verb *verb = command->verbs; verb->name != nullptr; verb++)
         zsh_branch(out, command, verb);
 }
 
@@ -321,14 +321,14 @@ static void write_zsh(const struct command *commands, struct buffer *out)
                     "# Completes the command shoal in zsh; written by \"shoal completion zsh\".\n"
                     "_shoal() {\n    local -a commands verbs\n    local name verb\n"
                     "    commands=(\n");
-    for (const struct command *command = commands; command->name != NULL; command++)
+    for (const struct command *command = commands; command->name != nullptr; command++)
         zsh_entry(out, command->name, command->meaning);
     write_text(out, "    )\n    if (( CURRENT == 2 )); then\n"
                     "        _describe command commands\n        return\n    fi\n"
                     "    shift words\n    (( CURRENT-- ))\n    name=$words[1]\n"
                     "    case $name in\n");
-    for (const struct command *command = commands; command->name != NULL; command++) {
-        if (command->verbs == NULL)
+    for (const struct command *command = commands; command->name != nullptr; command++) {
+        if (command->verbs == nullptr)
             continue;
         write_format(out,
                      "    %s) if (( CURRENT > 2 )); then\n            shift words\n"
@@ -336,7 +336,7 @@ static void write_zsh(const struct command *commands, struct buffer *out)
                      command->name);
     }
     write_text(out, "    esac\n    case \"$name $verb\" in\n");
-    for (const struct command *command = commands; command->name != NULL; command++)
+    for (const struct command *command = commands; command->name != nullptr; command++)
         zsh_command(out, command);
     write_text(out, "    esac\n}\n_shoal \"$@\"\n");
 }
@@ -412,10 +412,10 @@ static void fish_command(struct buffer *out, const struct command *command)
     write_format(out, "complete -c shoal -n __fish_use_subcommand -a %s -d '", command->name);
     write_quoted(out, command->meaning, "\\");
     write_text(out, "'\n");
-    if (command->verbs == NULL)
-        fish_flags(out, command, NULL, "");
+    if (command->verbs == nullptr)
+        fish_flags(out, command, nullptr, "");
     fish_words(out, command->name, command->arguments);
-    for (const struct command_verb *verb = command->verbs; verb != NULL && verb->name != NULL;
+    for (const struct command_verb *verb = command->verbs; verb != nullptr && verb->name != nullptr;
          verb++) {
         char condition[128];
         write_format(out, "complete -c shoal -n '__fish_seen_subcommand_from %s' -a %s -d '",
@@ -432,10 +432,10 @@ static void write_fish(const struct command *commands, struct buffer *out)
 {
     write_text(out, "# Completes the command shoal in fish; written by \"shoal completion fish\".\n"
                     "set -g shoal_commands");
-    for (const struct command *command = commands; command->name != NULL; command++)
+    for (const struct command *command = commands; command->name != nullptr; command++)
         write_format(out, " %s", command->name);
     write_text(out, "\ncomplete -c shoal -f\ncomplete -c shoal -l help -d 'show help'\n");
-    for (const struct command *command = commands; command->name != NULL; command++)
+    for (const struct command *command = commands; command->name != nullptr; command++)
         fish_command(out, command);
 }
 

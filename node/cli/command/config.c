@@ -10,7 +10,7 @@
 #include "node/io/daemon/cookie.h"
 #include "sharechain/pool/anchor.h"
 
-// params: of the daemon; NULL if not known.
+// params: of the daemon; nullptr if not known.
 static void warn_of_cookie(const char *key, const char *path, const struct chain_params *params)
 {
     struct error problem;
@@ -28,9 +28,9 @@ static void warn_of_files(const struct config *config)
     bool has_pool = pool_value_read(config->pool, &pool, &error);
     if (!has_pool || !pool_anchor_check(&pool, &error))
         fprintf(stderr, "shoal: warning: pool: %s\n", error.text);
-    warn_of_cookie("daemon-cookie", config->daemon.cookie, has_pool ? pool.chain : NULL);
+    warn_of_cookie("daemon-cookie", config->daemon.cookie, has_pool ? pool.chain : nullptr);
     warn_of_cookie("aux-daemon-cookie", config->aux_daemon.cookie,
-                   has_pool && pool.aux_chain != NULL ? &pool.aux_chain->params : NULL);
+                   has_pool && pool.aux_chain != nullptr ? &pool.aux_chain->params : nullptr);
 }
 
 int command_config(struct command_line *line)

@@ -10,7 +10,7 @@ static bool close_session(struct node_client *client, const char *number, struct
 {
     json_write_text(node_client_request(client, "miners/disconnect"), "session", number);
     struct json *json = node_client_answer(client, error);
-    bool is_closed = json != NULL;
+    bool is_closed = json != nullptr;
     json_free(json);
     return is_closed;
 }
@@ -58,7 +58,7 @@ int command_disconnect(struct command_line *line)
 {
     struct error error;
     struct node_client *client = node_client_open(line->config.data, &error);
-    if (client == NULL)
+    if (client == nullptr)
         return command_fail_unreached(line, error.text);
     size_t closed = close_named(client, line->arguments[0], &error);
     node_client_close(client);

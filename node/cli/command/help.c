@@ -60,13 +60,13 @@ static void write_common_commands(const struct command *commands, struct buffer 
 static void write_all_commands(const struct command *commands, struct buffer *out, size_t width)
 {
     write_usage_of_program(out);
-    for (const struct command *command = commands; command->name != NULL; command++) {
-        if (command_group_begins(commands, command) != NULL)
+    for (const struct command *command = commands; command->name != nullptr; command++) {
+        if (command_group_begins(commands, command) != nullptr)
             write_format(out, "\n%s:\n", command_group_begins(commands, command));
         write_row(command->name, command->meaning, out, width);
     }
     write_text(out, "\nTopics, for \"shoal help TOPIC\":\n");
-    for (const struct config_topic *topic = config_topics; topic->name != NULL; topic++)
+    for (const struct config_topic *topic = config_topics; topic->name != nullptr; topic++)
         write_row(topic->name, topic->meaning, out, width);
     write_text(out, "\n");
     text_wrap(out, exit_text, 0, width);
@@ -88,20 +88,21 @@ static void write_sentence(struct buffer *out, const char *text, size_t width)
 
 static void write_options(const struct command_option *options, struct buffer *out)
 {
-    for (; options != NULL && options->name != NULL; options++)
+    for (; options != nullptr && options->name != nullptr; options++)
         write_format(out, " %s--%s%s%s%s", options->is_required ? "" : "[", options->name,
-                     options->value == NULL ? "" : " ",
-                     options->value == NULL ? "" : options->value, options->is_required ? "" : "]");
+                     options->value == nullptr ? "" : " ",
+                     options->value == nullptr ? "" : options->value,
+                     options->is_required ? "" : "]");
 }
 
 void command_write_usage(const struct command *command, const struct command_verb *verb,
                          struct buffer *out)
 {
-    const char *arguments = verb == NULL ? command->arguments : verb->arguments;
+    const char *arguments = verb == nullptr ? command->arguments : verb->arguments;
     write_text(out, command->name);
-    write_format(out, "%s%s", verb == NULL ? "" : " ", verb == NULL ? "" : verb->name);
+    write_format(out, "%s%s", verb == nullptr ? "" : " ", verb == nullptr ? "" : verb->name);
     write_format(out, "%s%s", arguments[0] == '\0' ? "" : " ", arguments);
-    if (verb != NULL)
+    if (verb != nullptr)
         write_options(verb->options, out);
     write_options(command->options, out);
     switch (command->keys) {
@@ -119,13 +120,14 @@ void command_write_usage(const struct command *command, const struct command_ver
 static void write_flag(struct buffer *out, const char *name, const char *value, const char *meaning,
                        size_t width)
 {
-    write_format(out, "  --%s%s%s\n", name, value == NULL ? "" : " ", value == NULL ? "" : value);
+    write_format(out, "  --%s%s%s\n", name, value == nullptr ? "" : " ",
+                 value == nullptr ? "" : value);
     write_sentence(out, meaning, width);
 }
 
 static void write_flags(const struct command_option *options, struct buffer *out, size_t width)
 {
-    for (; options != NULL && options->name != NULL; options++)
+    for (; options != nullptr && options->name != nullptr; options++)
         write_flag(out, options->name, options->value, options->meaning, width);
 }
 
@@ -145,7 +147,7 @@ static void write_pool_keys(struct buffer *out, size_t width)
 static void write_all_flags(const struct command *command, struct buffer *out, size_t width)
 {
     bool has_data = command->keys == COMMAND_KEYS_DATA;
-    if (command->options != NULL || has_data)
+    if (command->options != nullptr || has_data)
         write_text(out, "\nFlags:\n");
     write_flags(command->options, out, width);
     if (has_data) {
@@ -164,7 +166,7 @@ static void write_all_flags(const struct command *command, struct buffer *out, s
 
 static void write_examples(const char *examples, struct buffer *out)
 {
-    if (examples == NULL)
+    if (examples == nullptr)
         return;
     write_text(out, "\nExamples:");
     for (const char *line = examples; *line != '\0'; line = strchr(line, '\n') + 1)
@@ -177,7 +179,7 @@ static void write_topic_help(const struct config_topic *topic, struct buffer *ou
     text_wrap(out, topic->description, 0, width);
     write_examples(topic->examples, out);
     write_text(out, "\nSettings (in the configuration file, write NAME = VALUE without the --):\n");
-    for (const char *const *name = topic->settings; *name != NULL; name++)
+    for (const char *const *name = topic->settings; *name != nullptr; name++)
         config_row_write_flag(config_row_find(*name), out, width);
 }
 
@@ -185,14 +187,14 @@ static void write_command_help(const struct command *command, struct buffer *out
 {
     struct buffer usage = buffer_init(COMMAND_TEXT_MAX);
     write_format(out, "shoal %s: %s\n\n", command->name, command->meaning);
-    if (command->verbs == NULL) {
+    if (command->verbs == nullptr) {
         write_text(&usage, "Usage: shoal ");
-        command_write_usage(command, NULL, &usage);
+        command_write_usage(command, nullptr, &usage);
     }
     write_u8(&usage, '\0');
-    if (command->verbs == NULL && !usage.failed)
+    if (command->verbs == nullptr && !usage.failed)
         text_wrap(out, (const char *)usage.data, 0, width);
-    for (const struct command_verb *verb = command->verbs; verb != NULL && verb->name != NULL;
+    for (const struct command_verb *verb = command->verbs; verb != nullptr && verb->name != nullptr;
          verb++) {
         buffer_reset(&usage);
         write_text(&usage, "shoal ");
@@ -206,9 +208,9 @@ static void write_command_help(const struct command *command, struct buffer *out
     write_text(out, "\n");
     text_wrap(out, command->description, 0, width);
     write_examples(command->examples, out);
-    for (const struct command_verb *verb = command->verbs; verb != NULL && verb->name != NULL;
+    for (const struct command_verb *verb = command->verbs; verb != nullptr && verb->name != nullptr;
          verb++) {
-        if (verb->options != NULL)
+        if (verb->options != nullptr)
             write_format(out, "\nFlags of \"shoal %s %s\":\n", command->name, verb->name);
         write_flags(verb->options, out, width);
     }
@@ -243,17 +245,17 @@ static const char *advice_for(const char *name)
             return advice[i][1];
     }
     const struct config_topic *topic = config_topic_find(name);
-    return topic == NULL ? NULL : topic->hint;
+    return topic == nullptr ? nullptr : topic->hint;
 }
 
-// NULL if no topic is similar to the name, or if a command is at least as similar.
+// nullptr if no topic is similar to the name, or if a command is at least as similar.
 static const struct config_topic *nearest_topic(const struct command *commands, const char *name)
 {
     size_t least = SIZE_MAX;
-    for (const struct command *command = commands; command->name != NULL; command++)
+    for (const struct command *command = commands; command->name != nullptr; command++)
         (void)text_is_nearer(name, command->name, &least);
-    const struct config_topic *best = NULL;
-    for (const struct config_topic *topic = config_topics; topic->name != NULL; topic++) {
+    const struct config_topic *best = nullptr;
+    for (const struct config_topic *topic = config_topics; topic->name != nullptr; topic++) {
         if (text_is_nearer(name, topic->name, &least))
             best = topic;
     }
@@ -263,14 +265,14 @@ static const struct config_topic *nearest_topic(const struct command *commands, 
 int command_unknown(const struct command *commands, const char *name)
 {
     const char *advice = advice_for(name);
-    if (advice != NULL)
+    if (advice != nullptr)
         return command_fail(EXIT_MISUSED, "unknown command \"%s\"; %s", name, advice);
     const struct config_topic *topic = nearest_topic(commands, name);
-    if (topic != NULL)
+    if (topic != nullptr)
         return command_fail(EXIT_MISUSED, "unknown command \"%s\"; did you mean \"shoal help %s\"?",
                             name, topic->name);
     const struct command *nearest = command_nearest(commands, name);
-    if (nearest != NULL)
+    if (nearest != nullptr)
         return command_fail(
             EXIT_MISUSED,
             "unknown command \"%s\"; did you mean \"%s\"? \"shoal help --all\" lists all", name,
@@ -283,13 +285,13 @@ int command_help(struct command_line *line)
 {
     struct buffer text = buffer_init(COMMAND_TEXT_MAX);
     const char *name = line->arguments[0];
-    const struct command *command = name == NULL ? NULL : command_find(line->commands, name);
-    const struct config_topic *topic = name == NULL ? NULL : config_topic_find(name);
-    if (name != NULL && command == NULL && topic == NULL)
+    const struct command *command = name == nullptr ? nullptr : command_find(line->commands, name);
+    const struct config_topic *topic = name == nullptr ? nullptr : config_topic_find(name);
+    if (name != nullptr && command == nullptr && topic == nullptr)
         return command_unknown(line->commands, name);
-    if (command != NULL)
+    if (command != nullptr)
         write_command_help(command, &text, help_width());
-    else if (topic != NULL)
+    else if (topic != nullptr)
         write_topic_help(topic, &text, help_width());
     else if (command_line_has(line, "all"))
         write_all_commands(line->commands, &text, help_width());

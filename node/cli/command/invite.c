@@ -50,7 +50,8 @@ static int print_invitation(const struct command_line *line, struct node_client 
     }
     if (command_line_has(line, "json"))
         return command_print_answer(
-            line, &(struct command_answer){"invitation", document, node_client_text(client), NULL});
+            line,
+            &(struct command_answer){"invitation", document, node_client_text(client), nullptr});
     printf("%s\n", text);
     explain(document, command_line_has(line, "new-secret"));
     return EXIT_OK;
@@ -69,7 +70,7 @@ static bool read_invitation(const struct json *json, struct invitation *invitati
 {
     char text[INVITATION_TEXT_SIZE];
     struct error ignored;
-    return json != NULL &&
+    return json != nullptr &&
            json_to_text(json_get(json_root(json), "invitation"), text, sizeof(text)) &&
            invitation_text_read(text_span_of(text), invitation, &ignored) == INVITATION_OK;
 }
@@ -82,8 +83,8 @@ static struct json *replace_secret(const struct command_line *line, struct node_
     json_write_text(request, "mode", "save");
     json_write_text(request, "new_secret", "1");
     struct json *json = node_client_answer(client, error);
-    if (json == NULL)
-        return NULL;
+    if (json == nullptr)
+        return nullptr;
     json_free(json);
     for (int looks = 0; looks < LOOKS_MAX; looks++) {
         struct invitation fresh;
@@ -97,14 +98,14 @@ static struct json *replace_secret(const struct command_line *line, struct node_
     }
     error_set(error, "the node has not returned with a new invitation; check its log, and then run "
                      "\"shoal invite\"");
-    return NULL;
+    return nullptr;
 }
 
 int command_invite(struct command_line *line)
 {
     struct error error;
     struct node_client *client = node_client_open(line->config.data, &error);
-    if (client == NULL)
+    if (client == nullptr)
         return command_fail_unreached(line, error.text);
     struct invitation old;
     struct json *json = get_invitation(line, client, &error);
@@ -114,8 +115,8 @@ int command_invite(struct command_line *line)
         json = replace_secret(line, client, &old, &error);
     }
     invitation_clear(&old);
-    int status = json == NULL ? command_fail(EXIT_FAILED, "%s", error.text)
-                              : print_invitation(line, client, json_root(json));
+    int status = json == nullptr ? command_fail(EXIT_FAILED, "%s", error.text)
+                                 : print_invitation(line, client, json_root(json));
     json_free(json);
     node_client_close(client);
     return status;

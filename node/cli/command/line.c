@@ -64,18 +64,18 @@ __attribute__((format(printf, 2, 3))) static bool refuse(const struct command_li
 static const struct command_option *find_in(const struct command_option *options, const char *name,
                                             size_t size)
 {
-    for (; options != NULL && options->name != NULL; options++) {
+    for (; options != nullptr && options->name != nullptr; options++) {
         if (strlen(options->name) == size && memcmp(options->name, name, size) == 0)
             return options;
     }
-    return NULL;
+    return nullptr;
 }
 
 static const struct command_option *option_find(const struct command_line *line, const char *name,
                                                 size_t size)
 {
     const struct command_option *option = find_in(line->command->options, name, size);
-    if (option == NULL && line->verb != NULL)
+    if (option == nullptr && line->verb != nullptr)
         option = find_in(line->verb->options, name, size);
     return option;
 }
@@ -96,7 +96,7 @@ static bool is_choice(const char *choices, const char *value)
 // Only a word with a | lists the allowed values; any other word names the argument.
 static bool is_allowed(const char *wanted, const char *value)
 {
-    return strchr(wanted, '|') == NULL || is_choice(wanted, value);
+    return strchr(wanted, '|') == nullptr || is_choice(wanted, value);
 }
 
 // The word without quotes and invisible characters that were pasted with it. Lives as long as the
@@ -113,24 +113,24 @@ static bool add_option(struct command_line *line, const struct command_option *o
 {
     if (line->options_count == COMMAND_OPTIONS_MAX)
         return refuse(line, "--%s: too many options", option->name);
-    value = value == NULL ? NULL : keep(line, value);
-    bool is_repeatable = option->value != NULL && strstr(option->value, "...") != NULL;
+    value = value == nullptr ? nullptr : keep(line, value);
+    bool is_repeatable = option->value != nullptr && strstr(option->value, "...") != nullptr;
     if (command_line_has(line, option->name) && !is_repeatable)
         return refuse(line, "--%s: set twice; remove one", option->name);
-    if (option->value == NULL && value != NULL)
+    if (option->value == nullptr && value != nullptr)
         return refuse(line, "--%s takes no value", option->name);
-    if (option->value != NULL && value == NULL) {
+    if (option->value != nullptr && value == nullptr) {
         command_fail(EXIT_MISUSED, "--%s: value missing; write --%s %s", option->name, option->name,
                      option->value);
         return false;
     }
-    if (value != NULL && !is_allowed(option->value, value)) {
+    if (value != nullptr && !is_allowed(option->value, value)) {
         command_fail(EXIT_MISUSED, "--%s: \"%.200s\" must be one of %s", option->name, value,
                      option->value);
         return false;
     }
     line->options[line->options_count] = option->name;
-    line->values[line->options_count] = value == NULL ? "" : value;
+    line->values[line->options_count] = value == nullptr ? "" : value;
     line->options_count++;
     return true;
 }
@@ -138,7 +138,7 @@ static bool add_option(struct command_line *line, const struct command_option *o
 static void nearest_option(const struct command_option *options, const char *name, size_t *least,
                            const char **best)
 {
-    for (; options != NULL && options->name != NULL; options++) {
+    for (; options != nullptr && options->name != nullptr; options++) {
         if (text_is_nearer(name, options->name, least))
             *best = options->name;
     }
@@ -156,7 +156,7 @@ static bool find_pool_key(const struct command_line *line, const char *typed,
                           struct command_option *option)
 {
     struct pool_key_info key;
-    if (line->verb == NULL || !line->verb->takes_pool_keys)
+    if (line->verb == nullptr || !line->verb->takes_pool_keys)
         return false;
     for (size_t i = 0; pool_key_row(i, &key); i++) {
         if (!is_same_key(key.name, typed))
@@ -185,7 +185,7 @@ static bool nearest_pool_key(const char *name, size_t *least, struct command_poo
 static bool explain_daemon_flag(const struct command_line *line, const char *text)
 {
     const char *advice = daemon_setting_advice(text);
-    if (advice == NULL || line->command->keys == COMMAND_KEYS_NONE)
+    if (advice == nullptr || line->command->keys == COMMAND_KEYS_NONE)
         return false;
     command_fail(EXIT_MISUSED, "%.*s is %s", (int)strcspn(text, "="), text, advice);
     return true;
@@ -194,24 +194,24 @@ static bool explain_daemon_flag(const struct command_line *line, const char *tex
 static bool refuse_flag(const struct command_line *line, const char *name)
 {
     struct command_pool_key pool_key;
-    const char *best = NULL;
+    const char *best = nullptr;
     size_t least = SIZE_MAX;
     const struct config_topic *topic = config_topic_find(name);
-    if (topic != NULL) {
+    if (topic != nullptr) {
         command_fail(EXIT_MISUSED, "unknown flag --%s; %s", name, topic->hint);
         return false;
     }
     nearest_option(line->command->options, name, &least, &best);
-    if (line->verb != NULL)
+    if (line->verb != nullptr)
         nearest_option(line->verb->options, name, &least, &best);
-    if (line->verb != NULL && line->verb->takes_pool_keys &&
+    if (line->verb != nullptr && line->verb->takes_pool_keys &&
         nearest_pool_key(name, &least, &pool_key))
         best = pool_key.flag;
     const struct config_row *row =
-        line->command->keys == COMMAND_KEYS_NONE ? NULL : config_row_nearest(name);
-    if (row != NULL && text_is_nearer(name, row->name, &least))
+        line->command->keys == COMMAND_KEYS_NONE ? nullptr : config_row_nearest(name);
+    if (row != nullptr && text_is_nearer(name, row->name, &least))
         best = row->name;
-    if (best == NULL)
+    if (best == nullptr)
         return refuse(line, "unknown flag --%s", name);
     command_fail(EXIT_MISUSED, "unknown flag --%s; did you mean --%s?", name, best);
     return false;
@@ -221,14 +221,14 @@ static bool refuse_flag(const struct command_line *line, const char *name)
 static bool add_key(struct gathering *gathering, const struct config_row *row, bool is_off)
 {
     const char *next =
-        gathering->at < gathering->line->argc ? gathering->line->argv[gathering->at] : NULL;
+        gathering->at < gathering->line->argc ? gathering->line->argv[gathering->at] : nullptr;
     const char *flag = gathering->line->argv[gathering->at - 1];
     if (gathering->flags_count + 2 > FLAGS_MAX)
         return refuse(gathering->line, "--%s: too many flags", row->name);
     gathering->flags[gathering->flags_count++] = flag;
-    bool has_value = strchr(flag, '=') != NULL;
-    bool is_bare = config_row_is_switch(row) && (is_off || next == NULL || next[0] == '-');
-    if (has_value || is_bare || next == NULL)
+    bool has_value = strchr(flag, '=') != nullptr;
+    bool is_bare = config_row_is_switch(row) && (is_off || next == nullptr || next[0] == '-');
+    if (has_value || is_bare || next == nullptr)
         return true;
     gathering->flags[gathering->flags_count++] = next;
     gathering->at++;
@@ -239,28 +239,28 @@ static bool add_flag(struct gathering *gathering, const char *text)
 {
     struct command_line *line = gathering->line;
     size_t size = strcspn(text + 2, "=");
-    const char *value = text[2 + size] == '=' ? text + 3 + size : NULL;
+    const char *value = text[2 + size] == '=' ? text + 3 + size : nullptr;
     const struct command_option *option = option_find(line, text + 2, size);
     struct command_option pool_key;
     char name[64];
     snprintf(name, sizeof(name), "%.*s", (int)(size < 63 ? size : 63), text + 2);
-    if (option == NULL && find_pool_key(line, name, &pool_key))
+    if (option == nullptr && find_pool_key(line, name, &pool_key))
         option = &pool_key;
-    if (option != NULL) {
-        if (value == NULL && option->value != NULL && gathering->at < gathering->line->argc)
+    if (option != nullptr) {
+        if (value == nullptr && option->value != nullptr && gathering->at < gathering->line->argc)
             value = gathering->line->argv[gathering->at++];
         return add_option(line, option, value);
     }
     bool is_off;
     const struct config_row *row = config_flag_find(name, &is_off);
-    if (row == NULL || line->command->keys == COMMAND_KEYS_NONE)
+    if (row == nullptr || line->command->keys == COMMAND_KEYS_NONE)
         return !explain_daemon_flag(line, text) && refuse_flag(line, name);
     return add_key(gathering, row, is_off);
 }
 
 static const char *synopsis(const struct command_line *line)
 {
-    return line->verb != NULL ? line->verb->arguments : line->command->arguments;
+    return line->verb != nullptr ? line->verb->arguments : line->command->arguments;
 }
 
 // Word i of the synopsis, without brackets; false past its end.
@@ -285,8 +285,8 @@ static bool synopsis_word(const struct command_line *line, size_t i, char out[64
 static void list_verbs(const struct command *command, char *out, size_t size)
 {
     size_t used = 0;
-    for (const struct command_verb *verb = command->verbs; verb->name != NULL; verb++) {
-        const char *joint = verb == command->verbs ? "" : verb[1].name == NULL ? " or " : ", ";
+    for (const struct command_verb *verb = command->verbs; verb->name != nullptr; verb++) {
+        const char *joint = verb == command->verbs ? "" : verb[1].name == nullptr ? " or " : ", ";
         int added = snprintf(out + used, size - used, "%s%s", joint, verb->name);
         if (added < 0 || (size_t)added >= size - used)
             return;
@@ -299,10 +299,10 @@ static bool add_argument(struct gathering *gathering, const char *word)
     struct command_line *line = gathering->line;
     char wanted[64], note[PLAIN_TEXT_NOTE_SIZE];
     bool is_optional;
-    if (line->command->verbs != NULL && line->verb == NULL) {
+    if (line->command->verbs != nullptr && line->verb == nullptr) {
         char verbs[256] = "";
         line->verb = command_verb_find(line->command, word);
-        if (line->verb != NULL)
+        if (line->verb != nullptr)
             return true;
         list_verbs(line->command, verbs, sizeof(verbs));
         command_fail(EXIT_MISUSED, "unknown subcommand \"%.100s\"; use shoal %s %s", word,
@@ -330,7 +330,7 @@ static bool check_arguments(const struct gathering *gathering)
     const struct command *command = line->command;
     char wanted[64], verbs[256] = "";
     bool is_optional;
-    if (command->verbs != NULL && line->verb == NULL) {
+    if (command->verbs != nullptr && line->verb == nullptr) {
         list_verbs(command, verbs, sizeof(verbs));
         command_fail(EXIT_MISUSED, "subcommand missing; use shoal %s %s", command->name, verbs);
         return false;
@@ -338,8 +338,8 @@ static bool check_arguments(const struct gathering *gathering)
     if (!synopsis_word(line, gathering->arguments_count, wanted, &is_optional) || is_optional)
         return true;
     command_fail(EXIT_MISUSED, "%s is missing: shoal %s%s%s %s; see \"shoal %s --help\"", wanted,
-                 command->name, line->verb == NULL ? "" : " ",
-                 line->verb == NULL ? "" : line->verb->name, synopsis(line), command->name);
+                 command->name, line->verb == nullptr ? "" : " ",
+                 line->verb == nullptr ? "" : line->verb->name, synopsis(line), command->name);
     return false;
 }
 
@@ -442,7 +442,7 @@ const char *command_line_value(const struct command_line *line, const char *name
         if (strcmp(line->options[i], name) == 0)
             return line->values[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 bool command_line_has_service(void)

@@ -16,8 +16,8 @@ struct command_line {
     const struct command *command;
     int argc; // all arguments as typed
     const char *const *argv;
-    const struct command_verb *verb;              // NULL if the command has none
-    const char *arguments[COMMAND_ARGUMENTS_MAX]; // NULL for omitted ones
+    const struct command_verb *verb;              // nullptr if the command has none
+    const char *arguments[COMMAND_ARGUMENTS_MAX]; // nullptr for omitted ones
     // The options given; the value is "" for options without one.
     const char *options[COMMAND_OPTIONS_MAX];
     const char *values[COMMAND_OPTIONS_MAX];
@@ -32,11 +32,11 @@ struct command_line {
 // Parses the arguments and runs the command. Returns the exit status.
 int command_line_run(const struct command *commands, const struct command *command, int argc,
                      const char *const *argv);
-// The value of an option; NULL if not given.
+// The value of an option; nullptr if not given.
 const char *command_line_value(const struct command_line *line, const char *name);
 static inline bool command_line_has(const struct command_line *line, const char *name)
 {
-    return command_line_value(line, name) != NULL;
+    return command_line_value(line, name) != nullptr;
 }
 // Reads line->config without requiring any key, and undoes an interrupted restore of its data
 // directory. EXIT_OK, or the status after an error, which has been reported.

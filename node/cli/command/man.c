@@ -86,12 +86,12 @@ static void write_default(struct buffer *out, const char *text)
 
 static void write_options(struct buffer *out, const struct command_option *options)
 {
-    for (; options != NULL && options->name != NULL; options++) {
+    for (; options != nullptr && options->name != nullptr; options++) {
         // "--flag VALUE" in bold and italics.
         write_text(out, ".TP 8\n\\fB\\-\\-");
         write_roff(out, options->name);
         write_text(out, "\\fR");
-        if (options->value != NULL) {
+        if (options->value != nullptr) {
             write_text(out, " \\fI");
             write_roff(out, options->value);
             write_text(out, "\\fR");
@@ -118,33 +118,33 @@ static void write_command_usage(struct buffer *out, const struct command *comman
 
 static void write_command(struct buffer *out, const struct command *command)
 {
-    if (command->verbs == NULL) {
-        write_command_usage(out, command, NULL);
+    if (command->verbs == nullptr) {
+        write_command_usage(out, command, nullptr);
         write_sentence(out, command->meaning);
         write_text(out, ".IP \"\" 8\n");
         write_paragraphs(out, command->description);
     }
-    for (const struct command_verb *verb = command->verbs; verb != NULL && verb->name != NULL;
+    for (const struct command_verb *verb = command->verbs; verb != nullptr && verb->name != nullptr;
          verb++) {
         write_command_usage(out, command, verb);
         write_sentence(out, verb->meaning);
-        write_text(out, verb->options != NULL ? ".RS\n" : "");
+        write_text(out, verb->options != nullptr ? ".RS\n" : "");
         write_options(out, verb->options);
-        write_text(out, verb->options != NULL ? ".RE\n" : "");
+        write_text(out, verb->options != nullptr ? ".RE\n" : "");
     }
-    if (command->verbs != NULL) {
+    if (command->verbs != nullptr) {
         write_text(out, ".IP \"\" 8\n");
         write_paragraphs(out, command->description);
     }
-    write_text(out, command->options != NULL ? ".RS\n" : "");
+    write_text(out, command->options != nullptr ? ".RS\n" : "");
     write_options(out, command->options);
-    write_text(out, command->options != NULL ? ".RE\n" : "");
+    write_text(out, command->options != nullptr ? ".RE\n" : "");
 }
 
 static void write_topics(struct buffer *out)
 {
     write_text(out, ".SH TOPICS\n");
-    for (const struct config_topic *topic = config_topics; topic->name != NULL; topic++) {
+    for (const struct config_topic *topic = config_topics; topic->name != nullptr; topic++) {
         write_format(out, ".TP 8\n.B %s\n", topic->name);
         write_sentence(out, topic->meaning);
         write_paragraphs(out, topic->description);
@@ -154,10 +154,10 @@ static void write_topics(struct buffer *out)
 // The purpose of each example is the tag of a paragraph, whose lines are not filled.
 static void write_examples(struct buffer *out, const char *examples)
 {
-    for (const char *at = examples; at != NULL && *at != '\0';) {
+    for (const char *at = examples; at != nullptr && *at != '\0';) {
         const char *lines = strchr(at, '\n') + 1, *next = strstr(lines, "\n#");
         const char *purpose = at + strlen("# ");
-        at = next == NULL ? lines + strlen(lines) : next + 1;
+        at = next == nullptr ? lines + strlen(lines) : next + 1;
         write_text(out, ".TP 2\n");
         write_roff_size(out, purpose, (size_t)(lines - 1 - purpose));
         write_text(out, ":\n.nf\n");
@@ -170,13 +170,13 @@ static void write_all_examples(const struct command *commands, struct buffer *ou
 {
     write_text(out, ".SH EXAMPLES\nIf the node runs as the system service, put\n.B sudo\n"
                     "before the commands that query or control it.\n");
-    for (const struct command *command = commands; command->name != NULL; command++) {
-        if (command_group_begins(commands, command) != NULL)
+    for (const struct command *command = commands; command->name != nullptr; command++) {
+        if (command_group_begins(commands, command) != nullptr)
             write_format(out, ".SS %s\n", command_group_begins(commands, command));
         write_examples(out, command->examples);
     }
     write_text(out, ".SS Topics\n");
-    for (const struct config_topic *topic = config_topics; topic->name != NULL; topic++)
+    for (const struct config_topic *topic = config_topics; topic->name != nullptr; topic++)
         write_examples(out, topic->examples);
 }
 
@@ -211,8 +211,8 @@ static void write_shoal_page(const struct command *commands, struct buffer *out)
                     "it.\nThey connect to a socket in its data directory,\n"
                     "which only the same user and root can open.\n");
     write_text(out, ".SH COMMANDS\n");
-    for (const struct command *command = commands; command->name != NULL; command++) {
-        if (command_group_begins(commands, command) != NULL)
+    for (const struct command *command = commands; command->name != nullptr; command++) {
+        if (command_group_begins(commands, command) != nullptr)
             write_format(out, ".SS %s\n", command_group_begins(commands, command));
         write_command(out, command);
     }
@@ -271,7 +271,7 @@ static void write_conf_page(struct buffer *out)
                ".B shoal reload\napplies changes to settings marked as reloadable; other changes "
                "need a restart.\n"
                ".SH SETTINGS WITHOUT A SECTION\n");
-    for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
+    for (size_t i = 0; (row = config_row(i)) != nullptr; i++) {
         if (strcmp(row->name, "config") == 0)
             continue; // cannot be set in the file itself
         if (strcmp(row->section, section) != 0)
@@ -289,7 +289,7 @@ static void write_conf_page(struct buffer *out)
 int command_man(struct command_line *line)
 {
     struct buffer text = buffer_init(COMMAND_TEXT_MAX);
-    if (line->arguments[0] != NULL && strcmp(line->arguments[0], "shoal.conf") == 0)
+    if (line->arguments[0] != nullptr && strcmp(line->arguments[0], "shoal.conf") == 0)
         write_conf_page(&text);
     else
         write_shoal_page(line->commands, &text);

@@ -32,7 +32,7 @@ struct program {
     struct log *log; // of the output
     struct net_loop *loop;
     struct node *node;
-    struct takeover *takeover; // NULL unless it continues for a running process
+    struct takeover *takeover; // nullptr unless it continues for a running process
     bool is_restart;           // the same process had a node before
     bool wants_restart;
 };
@@ -44,10 +44,10 @@ static void save_failure(const struct program *program, const char *reason)
     char notice[SETUP_NOTICE_SIZE];
     struct error ignored;
     const char *data = program->line->config.data;
-    if (program->takeover != NULL || setup_notice_read(data, notice))
+    if (program->takeover != nullptr || setup_notice_read(data, notice))
         return;
     struct node_client *client = node_client_open(data, &ignored);
-    if (client == NULL)
+    if (client == nullptr)
         start_failure_save(data, reason);
     node_client_close(client);
 }
@@ -158,11 +158,11 @@ static int run_node(struct program *program)
     int mark = start_mark_open(program->line->config.data);
     program->node = node_new(&options, &error);
     start_mark_close(mark);
-    if (program->node == NULL)
+    if (program->node == nullptr)
         return fail_start(program, error.text);
     start_failure_remove(program->line->config.data);
     takeover_free(program->takeover);
-    program->takeover = NULL;
+    program->takeover = nullptr;
     (void)config_setup_settle(program->line->config.data, true);
     log_plain(program->log, LOG_INFO, "node", "running");
     // Miners can connect.
@@ -213,7 +213,7 @@ static int restore_upload(const struct program *program)
 {
     struct error error, ignored;
     const char *data = program->line->config.data;
-    if (program->takeover != NULL || !backup_upload_is_ready(data))
+    if (program->takeover != nullptr || !backup_upload_is_ready(data))
         return EXIT_OK;
     net_service_restart();
     if (backup_upload_restore(data, &error))
@@ -228,8 +228,8 @@ static int restore_upload(const struct program *program)
 static int run_program(struct program *program)
 {
     int status = EXIT_OK;
-    program->takeover = program->is_restart ? NULL : takeover_new();
-    if (program->takeover == NULL && !program->is_restart && !set_up(program, &status))
+    program->takeover = program->is_restart ? nullptr : takeover_new();
+    if (program->takeover == nullptr && !program->is_restart && !set_up(program, &status))
         return status;
     status = restore_upload(program);
     if (status == EXIT_OK)
@@ -241,7 +241,7 @@ static int run_program(struct program *program)
     program->output = log_output_new(STDERR_FILENO, config->log_level, config->log_form);
     program->log = log_output_log(program->output);
     program->loop = net_loop_new();
-    if (program->loop == NULL)
+    if (program->loop == nullptr)
         return fail_start(program, "no event loop");
     log_start(program);
     return run_node(program);

@@ -47,10 +47,10 @@ const struct command_verb command_pool_verbs[] = {
      "print how to move to it",
      pool_upgrade_options, false},
     {"show", "POOL", "print and explain the rules of a pool file, built-in pool or invitation",
-     NULL, false},
-    {"check", "POOL", "check a pool file, built-in pool or invitation, and print its pool id", NULL,
-     false},
-    {"secret", "", "create a secret for a private pool; all its nodes need the same one", NULL,
+     nullptr, false},
+    {"check", "POOL", "check a pool file, built-in pool or invitation, and print its pool id",
+     nullptr, false},
+    {"secret", "", "create a secret for a private pool; all its nodes need the same one", nullptr,
      false},
     {},
 };
@@ -61,15 +61,15 @@ static const struct command_option account_add_options[] = {
 };
 
 static const struct command_option account_totp_options[] = {
-    {"remove", NULL, "turn off two-factor sign-in", false},
+    {"remove", nullptr, "turn off two-factor sign-in", false},
     {},
 };
 
 const struct command_verb command_account_verbs[] = {
     {"add", "NAME", "create an account; asks for its password", account_add_options, false},
-    {"list", "", "list all accounts and their roles", NULL, false},
-    {"remove", "NAME", "remove an account with its sessions and tokens", NULL, false},
-    {"password", "NAME", "change the password of an account and end its sessions", NULL, false},
+    {"list", "", "list all accounts and their roles", nullptr, false},
+    {"remove", "NAME", "remove an account with its sessions and tokens", nullptr, false},
+    {"password", "NAME", "change the password of an account and end its sessions", nullptr, false},
     {"totp", "NAME", "turn on two-factor sign-in with time-based codes (TOTP)",
      account_totp_options, false},
     {},
@@ -84,8 +84,8 @@ static const struct command_option token_create_options[] = {
 
 const struct command_verb command_token_verbs[] = {
     {"create", "", "create a token and print it, once only", token_create_options, false},
-    {"list", "", "list all tokens, without their secrets", NULL, false},
-    {"revoke", "ID", "revoke a token", NULL, false},
+    {"list", "", "list all tokens, without their secrets", nullptr, false},
+    {"revoke", "ID", "revoke a token", nullptr, false},
     {},
 };
 
@@ -95,7 +95,7 @@ static const struct command_option authority_sign_options[] = {
 };
 
 const struct command_verb command_authority_verbs[] = {
-    {"new", "FILE", "create an authority key, and print its public key", NULL, false},
+    {"new", "FILE", "create an authority key, and print its public key", nullptr, false},
     {"sign", "FILE SERVER-KEY",
      "print a certificate for the server key of a node, signed with the authority key in FILE",
      authority_sign_options, false},
@@ -103,13 +103,13 @@ const struct command_verb command_authority_verbs[] = {
 };
 
 static const struct command_option certificate_install_options[] = {
-    {"new-authority", NULL, "accept a different authority key; miners then need its public key",
+    {"new-authority", nullptr, "accept a different authority key; miners then need its public key",
      false},
     {},
 };
 
 const struct command_verb command_certificate_verbs[] = {
-    {"request", "", "print the server key of this node; the first call creates it", NULL, false},
+    {"request", "", "print the server key of this node; the first call creates it", nullptr, false},
     {"install", "FILE",
      "check and save a certificate, and reload a running node. With - as FILE, it is read from "
      "standard input",
@@ -130,11 +130,11 @@ const struct command_verb command_certificate_verbs[] = {
 #define FORMAT_OPTION {"format", FORMATS, FORMATS_HELP "Default: comma", false}
 
 const struct command_option command_payouts_options[] = {
-    {"csv", NULL, "print all payments as a CSV file, for tax records", false},
+    {"csv", nullptr, "print all payments as a CSV file, for tax records", false},
     DATE_OPTIONS,
-    {"all", NULL, "with --csv and no ADDRESS: include other nodes' miners and all solo blocks",
+    {"all", nullptr, "with --csv and no ADDRESS: include other nodes' miners and all solo blocks",
      false},
-    {"no-guests", NULL,
+    {"no-guests", nullptr,
      "with --csv and no ADDRESS: leave out the guests of a public node, as the formats of tax "
      "programs do",
      false},
@@ -150,7 +150,7 @@ const struct command_option command_payouts_options[] = {
      FORMATS_HELP "The last two are imported by the tax programs Koinly, always in UTC, and "
                   "CoinTracking. Default: comma",
      false},
-    {"json", NULL, "print all fields as JSON", false},
+    {"json", nullptr, "print all fields as JSON", false},
     {},
 };
 
@@ -162,18 +162,19 @@ const struct command_option command_statement_options[] = {
     {"last", "N", "number of difficulty-1 shares that pplns counts", false},
     {"price", "PRICE", "price of a million difficulty-1 shares, for fixed", false},
     {"decimals", "N", "decimals of the amounts. Default: 8; 2 for most currencies", false},
-    {"groups", NULL, "group workers by name prefix: ana-1 and ana-2 are the group ana", false},
-    {"csv", NULL, "print a CSV file", false},
+    {"groups", nullptr, "group workers by name prefix: ana-1 and ana-2 are the group ana", false},
+    {"csv", nullptr, "print a CSV file", false},
     FORMAT_OPTION,
-    {"json", NULL, "print all fields as JSON", false},
+    {"json", nullptr, "print all fields as JSON", false},
     {},
 };
 
 const struct command_option command_work_options[] = {
     DATE_OPTIONS,
     FORMAT_OPTION,
-    {"restored", NULL, "for databases: print the newest three days of the last restored backup",
+    {"restored", nullptr, "for databases: print the newest three days of the last restored backup",
      false},
-    {"scope", NULL, "for databases: print your own addresses and the last restore as JSON", false},
+    {"scope", nullptr, "for databases: print your own addresses and the last restore as JSON",
+     false},
     {},
 };

@@ -44,7 +44,7 @@ static bool read_line(char out[PASSWORD_PROMPT_SIZE], struct error *wrong)
     explicit_bzero(bytes, sizeof(bytes));
     struct text_span remainder = {out, plain.size}, line = plain_text_line(&remainder);
     out[line.size] = '\0';
-    return is_read && strchr(out, BREAK) == NULL && plain_text_check(line, line, wrong);
+    return is_read && strchr(out, BREAK) == nullptr && plain_text_check(line, line, wrong);
 }
 
 bool password_prompt_read(const char *text, char out[PASSWORD_PROMPT_SIZE], struct error *wrong)

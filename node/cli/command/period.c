@@ -10,7 +10,7 @@ static bool read_day(const struct command_line *line, const char *option,
     const char *text = command_line_value(line, option);
     struct typed_date date = {};
     out[0] = '\0';
-    if (text == NULL)
+    if (text == nullptr)
         return true;
     size_t size = typed_date_read(text, DATE_DAY_FIRST, &date);
     if (size == 0)

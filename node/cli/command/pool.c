@@ -47,7 +47,7 @@ static struct pool_gains gains_since_1(const struct pool *pool)
     const struct aux_chain *aux = aux_chain_possible(pool->chain);
     struct pool_gains gains = {
         "It also lets some devices mine in pools with more payouts, such as a Bitaxe. "};
-    if (aux != NULL)
+    if (aux != nullptr)
         snprintf(gains.text, sizeof(gains.text),
                  "It also adds merged mining: the same work earns %s too. ",
                  chain_title(&aux->params));
@@ -91,7 +91,7 @@ static int show_command(const struct command_line *line)
         text_table_add(table, key.meaning);
         text_table_add(table, value);
     }
-    int status = command_print_table(table, NULL);
+    int status = command_print_table(table, nullptr);
     printf("\npool_id %s\n", hash_to_hex(&pool.id, id));
     char hashrate[UNITS_TEXT_SIZE];
     units_hashrate(pool_expected_hashrate(&pool), hashrate);
@@ -141,7 +141,7 @@ static bool set_keys(const struct command_line *line, struct pool *pool)
     struct pool_error error;
     for (size_t i = 0; pool_key_row(i, &key); i++) {
         const char *value = command_line_value(line, key.name);
-        if (value == NULL || pool_set(pool, key.name, value, &error))
+        if (value == nullptr || pool_set(pool, key.name, value, &error))
             continue;
         command_fail(EXIT_MISUSED, "%s: %s", error.key, error.cause.text);
         return false;
@@ -157,7 +157,7 @@ static bool set_new_keys(const struct command_line *line, struct pool *pool)
     pool->version = POOL_VERSION_MAX;
     if (!set_keys(line, pool))
         return false;
-    if (pool->chain == NULL || pool->version < POOL_VERSION_MAX)
+    if (pool->chain == nullptr || pool->version < POOL_VERSION_MAX)
         return true;
     pool_defaults_new(pool, pool->chain);
     // More grains need more room in links, or some would never be credited.
@@ -188,13 +188,13 @@ static bool read_anchor(const struct command_line *line, struct pool *pool, stru
         .cookie_file = command_line_value(line, "daemon-cookie"),
         .proxy = config->proxy,
     };
-    bool is_good = config_read_partly(0, NULL, config, &wrong);
+    bool is_good = config_read_partly(0, nullptr, config, &wrong);
     if (is_good) {
-        if (daemon.user == NULL && daemon.cookie_file == NULL && !url_split(url).has_login) {
+        if (daemon.user == nullptr && daemon.cookie_file == nullptr && !url_split(url).has_login) {
             daemon.user = config->daemon.user;
             daemon.cookie_file = config->daemon.cookie;
         }
-        if (daemon.password == NULL)
+        if (daemon.password == nullptr)
             daemon.password = config->daemon.password;
         is_good = pool_daemon_anchor(&daemon, pool, error) || error_prefix(error, "daemon: ");
     } else {
@@ -206,7 +206,7 @@ static bool read_anchor(const struct command_line *line, struct pool *pool, stru
 
 static uint32_t current_time(void)
 {
-    return (uint32_t)wall_seconds(net_wall_clock(NULL));
+    return (uint32_t)wall_seconds(net_wall_clock(nullptr));
 }
 
 // EXIT_OK, or the status after an error, which has been reported.
@@ -219,29 +219,29 @@ static int fill_in(const struct command_line *line, struct pool *pool)
     bool has_anchor = command_line_has(line, "anchor_height") ||
                       command_line_has(line, "anchor_header") ||
                       command_line_has(line, "anchor_prev_time");
-    if (hashrate_text != NULL && !units_parse_hashrate(hashrate_text, &hashrate, &error))
+    if (hashrate_text != nullptr && !units_parse_hashrate(hashrate_text, &hashrate, &error))
         return command_fail(EXIT_MISUSED, "hashrate: \"%.60s\" %s", hashrate_text, error.text);
-    if (hashrate_text != NULL && hashrate < 1e6 && pool->chain != NULL &&
+    if (hashrate_text != nullptr && hashrate < 1e6 && pool->chain != nullptr &&
         !chain_is_toy(pool->chain) &&
         isdigit((unsigned char)hashrate_text[strlen(hashrate_text) - 1]))
         return command_fail(EXIT_MISUSED, "hashrate: add its unit, as in 1200G or 1.2T");
     if (has_daemon && has_anchor)
         return command_fail(EXIT_MISUSED, "use either --daemon or the --anchor flags, not both");
-    if (has_daemon && pool->chain == NULL)
+    if (has_daemon && pool->chain == nullptr)
         return command_fail(
             EXIT_MISUSED, "chain: missing; --daemon needs --chain to check the full node's chain");
     if (hashrate > 0 && command_line_has(line, "easiest_bits"))
         return command_fail(EXIT_MISUSED, "use either --hashrate or --easiest-bits, not both");
     if (has_daemon && !read_anchor(line, pool, &error))
         return command_fail(EXIT_FAILED, "%s", error.text);
-    if (hashrate_text == NULL && !command_line_has(line, "easiest_bits") && pool->chain != NULL &&
-        chain_is_toy(pool->chain))
+    if (hashrate_text == nullptr && !command_line_has(line, "easiest_bits") &&
+        pool->chain != nullptr && chain_is_toy(pool->chain))
         hashrate = pool->chain->pow == POW_SCRYPT ? CORE_SCRYPT : CORE_SHA256D;
     if (hashrate > 0)
         pool->easiest_bits = pool_easiest_bits(hashrate, pool->link_spacing);
     if (!command_line_has(line, "genesis_time"))
         pool->genesis_time = current_time();
-    if (!command_line_has(line, "aux_chain") && pool->chain != NULL && pool->version >= 2)
+    if (!command_line_has(line, "aux_chain") && pool->chain != nullptr && pool->version >= 2)
         pool->aux_chain = aux_chain_usual(pool->chain);
     return EXIT_OK;
 }
@@ -264,12 +264,12 @@ static int refuse(const struct command_line *line, const struct pool_error *wron
 // address for the second coin.
 static void advise_on_aux_chain(const struct pool *pool)
 {
-    if (pool->aux_chain != NULL)
+    if (pool->aux_chain != nullptr)
         advise("Merged mining: %s. Run %s beside each node (--aux-daemon). Each miner adds "
                "%s=ADDRESS to its password. For a pool without it, use --aux-chain none.",
                pool->aux_chain->params.name, pool->aux_chain->params.daemon_product,
                pool->aux_chain->password_key);
-    else if (aux_chain_possible(pool->chain) != NULL && pool->version >= 2)
+    else if (aux_chain_possible(pool->chain) != nullptr && pool->version >= 2)
         advise("Merged mining: none. Miners earn the coin of %s only; --aux-chain adds another.",
                pool->chain->name);
 }
@@ -339,7 +339,7 @@ static int set_successor(const struct command_line *line, struct pool *pool)
     pool->body_grains_max = usual.body_grains_max;
     pool->genesis_time = current_time();
     pool->anchor_prev_time = 0;
-    if (aux_chain != NULL && !pool_set(pool, "aux_chain", aux_chain, &wrong))
+    if (aux_chain != nullptr && !pool_set(pool, "aux_chain", aux_chain, &wrong))
         return command_fail(EXIT_MISUSED, "%s: %s", wrong.key, wrong.cause.text);
     if (!read_anchor(line, pool, &error))
         return command_fail(EXIT_FAILED, "%s", error.text);

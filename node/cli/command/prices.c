@@ -17,34 +17,34 @@
 static const struct chain_params *find_chain(const char *name)
 {
     const struct aux_chain *aux_chain = aux_chain_by_name(name);
-    return aux_chain != NULL ? &aux_chain->params : chain_params_by_name(name);
+    return aux_chain != nullptr ? &aux_chain->params : chain_params_by_name(name);
 }
 
 bool command_chains_read(struct command_chains *chains, struct json_value status)
 {
     struct json_value earlier = json_get(json_get(status, "pool"), "earlier_chains");
     char name[NAME_SIZE];
-    *chains = (struct command_chains){{NULL}};
+    *chains = (struct command_chains){{nullptr}};
     for (struct json_value v = json_first(earlier); json_exists(v); v = json_next(v)) {
         const struct chain_params *chain =
-            json_to_text(json_get(v, "chain"), name, sizeof(name)) ? find_chain(name) : NULL;
-        if (chain == NULL)
+            json_to_text(json_get(v, "chain"), name, sizeof(name)) ? find_chain(name) : nullptr;
+        if (chain == nullptr)
             return false;
         chains->of[chain->record_number] = chain;
     }
     for (size_t i = 0; i < COINS_COUNT; i++) {
         struct json_value member =
             json_get(json_get(status, "pool"), i == COIN_AUX ? "aux_chain" : "chain");
-        chains->of[i] = json_to_text(member, name, sizeof(name)) ? find_chain(name) : NULL;
+        chains->of[i] = json_to_text(member, name, sizeof(name)) ? find_chain(name) : nullptr;
     }
-    return chains->of[COIN_OWN] != NULL;
+    return chains->of[COIN_OWN] != nullptr;
 }
 
 bool command_chains_find(const struct command_chains *chains, struct json_value name,
                          enum coin *coin)
 {
     for (enum coin each = COIN_OWN; each < COINS_RECORDED_MAX; each++) {
-        if (chains->of[each] != NULL && json_text_equals(name, chains->of[each]->name)) {
+        if (chains->of[each] != nullptr && json_text_equals(name, chains->of[each]->name)) {
             *coin = each;
             return true;
         }
@@ -55,24 +55,24 @@ bool command_chains_find(const struct command_chains *chains, struct json_value 
 // Letter case and joiners do not matter: "Bitcoin Cash" and "bitcoin-cash" are bitcoincash.
 static bool is_word(struct text_span text, const char *word)
 {
-    for (size_t i = 0; word != NULL && i < text.size; i++) {
+    for (size_t i = 0; word != nullptr && i < text.size; i++) {
         word += strspn(word, JOINERS);
-        if (strchr(JOINERS, text.at[i]) == NULL &&
+        if (strchr(JOINERS, text.at[i]) == nullptr &&
             tolower((unsigned char)text.at[i]) != tolower((unsigned char)*word++))
             return false;
     }
-    return word != NULL && *word == '\0';
+    return word != nullptr && *word == '\0';
 }
 
 // A test network also has the names of its real chain: dogecoin-regtest is dogecoin and DOGE.
 static bool is_name_of(struct text_span text, const struct chain_params *chain)
 {
     char family[NAME_SIZE];
-    if (chain == NULL)
+    if (chain == nullptr)
         return false;
     snprintf(family, sizeof(family), "%.*s", (int)strcspn(chain->name, "-"), chain->name);
     const struct chain_params *real = find_chain(family);
-    return is_word(text, chain->name) || (real != NULL && real->coin != NULL &&
+    return is_word(text, chain->name) || (real != nullptr && real->coin != nullptr &&
                                           (is_word(text, family) || is_word(text, real->coin)));
 }
 
@@ -83,7 +83,7 @@ static bool find_coin(const struct command_chains *chains, struct text_span name
 {
     const struct chain_params *aux = chains->of[COIN_AUX];
     for (*coin = COIN_OWN; *coin < COINS_RECORDED_MAX; ++*coin) {
-        if (chains->of[*coin] != NULL &&
+        if (chains->of[*coin] != nullptr &&
             (is_word(name, chains->of[*coin]->name) || is_word(name, chains->of[*coin]->coin)))
             return true;
     }
@@ -93,7 +93,7 @@ static bool find_coin(const struct command_chains *chains, struct text_span name
     }
     *coin = is_word(name, "own") ? COIN_OWN : COIN_AUX;
     return *coin == COIN_OWN ||
-           (aux != NULL &&
+           (aux != nullptr &&
             (is_word(name, "aux") || is_word(name, aux_chain_by_name(aux->name)->password_key)));
 }
 
@@ -113,14 +113,14 @@ static bool read_given(const char *given, const struct command_chains *chains, e
     if (coin_prices_read(prices, &input, error))
         return true;
     prices_clear(prices);
-    bool is_numeric = given[0] == '\0' || strchr("0123456789.,-$", given[0]) != NULL;
-    if (is_numeric && (slash == NULL || strpbrk(given, LETTERS) == NULL) &&
+    bool is_numeric = given[0] == '\0' || strchr("0123456789.,-$", given[0]) != nullptr;
+    if (is_numeric && (slash == nullptr || strpbrk(given, LETTERS) == nullptr) &&
         access(given, F_OK) != 0)
         return false;                                      // prices in a wrong form
     struct buffer text = buffer_init(2 * PRICES_SIZE_MAX); // UTF-16 can grow by half
     bool is_read = read_file(given, &text, error);
     input.text = (const char *)text.data;
-    input.file_name = slash == NULL ? given : slash + 1;
+    input.file_name = slash == nullptr ? given : slash + 1;
     is_read = is_read && coin_prices_read(prices, &input, error);
     buffer_clear(&text);
     if (!is_read && error->code == ERROR_NOT_UTF8) // it may be a workbook
@@ -133,7 +133,7 @@ static bool refuse_coin(const struct command_chains *chains, struct text_span na
     char labels[COINS_RECORDED_MAX * NAME_SIZE] = "";
     struct buffer out = buffer_init_fixed(labels, sizeof(labels) - 1);
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
-        if (chains->of[coin] != NULL)
+        if (chains->of[coin] != nullptr)
             write_format(&out, "%s%s", coin == COIN_OWN ? "" : " or ",
                          chain_label(chains->of[coin]));
     }

@@ -8,7 +8,7 @@
 #include "node/cli/command/line.h"
 #include "node/coin/chain_params.h"
 
-// The chains of a node's payments by coin, also those of earlier pools; NULL for any other coin.
+// The chains of a node's payments by coin, also those of earlier pools; nullptr for any other coin.
 struct command_chains {
     const struct chain_params *of[COINS_RECORDED_MAX];
 };

@@ -15,9 +15,10 @@
 static int print_document(const struct command_line *line, struct error *error)
 {
     struct node_client *client = node_client_open(line->config.data, error);
-    struct json *json = client != NULL ? node_client_get(client, line->command->name, error) : NULL;
-    int status = client == NULL ? EXIT_UNREACHED : json == NULL ? EXIT_FAILED : EXIT_OK;
-    if (json != NULL) {
+    struct json *json =
+        client != nullptr ? node_client_get(client, line->command->name, error) : nullptr;
+    int status = client == nullptr ? EXIT_UNREACHED : json == nullptr ? EXIT_FAILED : EXIT_OK;
+    if (json != nullptr) {
         char *text = memory_new(node_client_text(client)->size, 1);
         json_to_text(json_get(json_root(json), "text"), text, node_client_text(client)->size);
         fputs(text, stdout);
@@ -52,7 +53,7 @@ int command_report(struct command_line *line)
     json_write_bool(&writer, "waits_for_setup",
                     knows_data && setup_notice_read(line->config.data, notice));
     write_text(&facts, "}}");
-    fault_report_write(&line->config, &facts, NULL, (struct now){}, &text);
+    fault_report_write(&line->config, &facts, nullptr, (struct now){}, &text);
     fwrite(text.data, 1, text.size, stdout);
     buffer_clear(&facts);
     buffer_clear(&text);

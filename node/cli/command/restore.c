@@ -60,8 +60,8 @@ static bool open_data(struct restore *restore, bool may_replace)
             "data: cannot create the directory \"%.400s\": %s; its parent directory must "
             "exist and be writable for this user",
             data, strerror(errno));
-    restore->data = realpath(data, NULL);
-    if (restore->data == NULL)
+    restore->data = realpath(data, nullptr);
+    if (restore->data == nullptr)
         return error_set(&restore->error, "data: cannot open \"%.400s\": %s", data,
                          strerror(errno));
     if (may_replace || !has_node(data))
@@ -96,7 +96,7 @@ static void write_document(const struct restore *restore, struct buffer *out)
 {
     struct json_writer writer = json_begin_document(out);
     json_write_text(&writer, "document", "restore");
-    json_write_i64(&writer, "now", wall_seconds(net_wall_clock(NULL)));
+    json_write_i64(&writer, "now", wall_seconds(net_wall_clock(nullptr)));
     json_write_text(&writer, "backup", restore->from);
     json_write_text(&writer, "directory", restore->data);
     json_write_text(&writer, "note", restore->note.text + strspn(restore->note.text, " "));
@@ -107,7 +107,7 @@ static void write_document(const struct restore *restore, struct buffer *out)
 static void list_keys(const struct config *restored, struct error *keys)
 {
     const struct config_row *row;
-    for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
+    for (size_t i = 0; (row = config_row(i)) != nullptr; i++) {
         if (restored->given[i] == CONFIG_LAYER_SETUP)
             error_append(keys, "%s%s", error_is_set(keys) ? ", " : "", row->name);
     }

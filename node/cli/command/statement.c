@@ -16,14 +16,14 @@ static struct json *get_statement(const struct command_line *line, struct node_c
     static const char *const options[] = {"sum", "method", "last", "price", "decimals"};
     struct command_worker worker;
     if (!command_worker_read_address(client, line->arguments[0], &worker, error))
-        return NULL;
+        return nullptr;
     struct json_writer *request = node_client_request(client, "statement");
     command_period_write(period, request);
     json_write_text(request, "address", worker.address);
     json_write_text(request, "by", command_line_has(line, "groups") ? "group" : "worker");
     for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++) {
         const char *value = command_line_value(line, options[i]);
-        if (value != NULL)
+        if (value != nullptr)
             json_write_text(request, options[i], value);
     }
     return node_client_answer(client, error);
@@ -52,9 +52,10 @@ static int run(const struct command_line *line, struct node_client *client,
 {
     struct error error;
     struct json *json = get_statement(line, client, period, &error);
-    if (json == NULL)
+    if (json == nullptr)
         return command_fail(EXIT_FAILED, "%s", error.text);
-    struct command_answer answer = {"statement", json_root(json), node_client_text(client), NULL};
+    struct command_answer answer = {"statement", json_root(json), node_client_text(client),
+                                    nullptr};
     int status = command_line_has(line, "csv") ? print_csv(line, answer.document)
                                                : command_print_answer(line, &answer);
     json_free(json);
@@ -68,7 +69,7 @@ int command_statement(struct command_line *line)
     if (!command_period_read(line, &period))
         return EXIT_MISUSED;
     struct node_client *client = node_client_open(line->config.data, &error);
-    if (client == NULL)
+    if (client == nullptr)
         return command_fail_unreached(line, error.text);
     int status = run(line, client, &period);
     node_client_close(client);

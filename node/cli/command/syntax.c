@@ -6,28 +6,28 @@
 
 const struct command *command_find(const struct command *commands, const char *name)
 {
-    for (const struct command *command = commands; command->name != NULL; command++) {
+    for (const struct command *command = commands; command->name != nullptr; command++) {
         if (strcmp(command->name, name) == 0)
             return command;
     }
-    return NULL;
+    return nullptr;
 }
 
 const struct command_verb *command_verb_find(const struct command *command, const char *name)
 {
-    for (const struct command_verb *verb = command->verbs; verb != NULL && verb->name != NULL;
+    for (const struct command_verb *verb = command->verbs; verb != nullptr && verb->name != nullptr;
          verb++) {
         if (strcmp(verb->name, name) == 0)
             return verb;
     }
-    return NULL;
+    return nullptr;
 }
 
 const struct command *command_nearest(const struct command *commands, const char *name)
 {
-    const struct command *best = NULL;
+    const struct command *best = nullptr;
     size_t least = SIZE_MAX;
-    for (const struct command *command = commands; command->name != NULL; command++) {
+    for (const struct command *command = commands; command->name != nullptr; command++) {
         if (text_is_nearer(name, command->name, &least))
             best = command;
     }
@@ -43,7 +43,7 @@ const char *command_group_begins(const struct command *commands, const struct co
         [COMMAND_GROUP_ABOUT] = "Help",
     };
     return command == commands || command[-1].group != command->group ? texts[command->group]
-                                                                      : NULL;
+                                                                      : nullptr;
 }
 
 // For these keys, the default of "shoal pool new" differs from the default of a pool file that
@@ -74,7 +74,7 @@ bool command_pool_key(size_t i, struct command_pool_key *key)
     else
         snprintf(key->default_text, sizeof(key->default_text), "%s", new_pool_default(&key->info));
     snprintf(key->flag, sizeof(key->flag), "%s", key->info.name);
-    for (char *at = key->flag; (at = strchr(at, '_')) != NULL;)
+    for (char *at = key->flag; (at = strchr(at, '_')) != nullptr;)
         *at = '-';
     return true;
 }

@@ -25,7 +25,7 @@ enum command_keys {
 struct command_option {
     const char *name;    // "json" is the flag --json
     const char *value;   // "FILE", "POOL", "DIR" or "a|b" (completed by shells), or another word;
-                         // NULL: no value. "WORD...": the option may be repeated
+                         // nullptr: no value. "WORD...": the option may be repeated
     const char *meaning; // lower-case first letter, no full stop at the end
     bool is_required;
 };
@@ -49,14 +49,14 @@ struct command {
     // Paragraphs separated by empty lines, wrapped when shown. A line that begins with a space is
     // not wrapped.
     const char *description;
-    // Lines for a shell, each command after a line "# its purpose"; NULL: none. They are not
+    // Lines for a shell, each command after a line "# its purpose"; nullptr: none. They are not
     // wrapped. tests/e2e/terminal.mjs runs them.
     const char *examples;
     enum command_keys keys;
     bool replaces_setup;                  // see config_read_for_restore
     bool takes_config_error;              // it runs even if the configuration cannot be read
-    const struct command_option *options; // ends with a row without a name; NULL: none
-    const struct command_verb *verbs;     // ends like `options`; NULL: none
+    const struct command_option *options; // ends with a row without a name; nullptr: none
+    const struct command_verb *verbs;     // ends like `options`; nullptr: none
     command_run *run;
 };
 
@@ -69,12 +69,13 @@ struct command_pool_key {
 // False past the end.
 bool command_pool_key(size_t i, struct command_pool_key *key);
 
-// NULL if unknown.
+// nullptr if unknown.
 const struct command *command_find(const struct command *commands, const char *name);
 const struct command_verb *command_verb_find(const struct command *command, const char *name);
-// The command with the most similar name; NULL if none is similar.
+// The command with the most similar name; nullptr if none is similar.
 const struct command *command_nearest(const struct command *commands, const char *name);
-// The heading of the group that begins with this row ("Query a running node"); NULL if none does.
+// The heading of the group that begins with this row ("Query a running node"); nullptr if none
+// does.
 const char *command_group_begins(const struct command *commands, const struct command *command);
 
 #endif

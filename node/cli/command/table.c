@@ -2,48 +2,48 @@
 #include "node/mining/swarm/identity_file.h"
 
 static const struct command_option json_option[] = {
-    {"json", NULL, "print all fields as JSON", false},
+    {"json", nullptr, "print all fields as JSON", false},
     {},
 };
 
 static const struct command_option restore_options[] = {
-    {"replace", NULL, "restore over the node in the data directory, and keep its store", false},
-    {"all", NULL, "also replace that node's accounts, audit log, Stratum V2 keys and secret",
+    {"replace", nullptr, "restore over the node in the data directory, and keep its store", false},
+    {"all", nullptr, "also replace that node's accounts, audit log, Stratum V2 keys and secret",
      false},
-    {"json", NULL, "print the result as JSON", false},
+    {"json", nullptr, "print the result as JSON", false},
     {},
 };
 
 static const struct command_option reset_options[] = {
-    {"yes", NULL, "do not ask for confirmation", false},
+    {"yes", nullptr, "do not ask for confirmation", false},
     {},
 };
 
 static const struct command_option status_options[] = {
-    {"check", NULL,
+    {"check", nullptr,
      "exit with status 1 if miners get no work or outdated work, or if the node's blocks are "
      "refused or lost",
      false},
-    {"json", NULL, "print all fields as JSON", false},
-    {"live", NULL, "also succeed while the node waits for its setup, for health checks", false},
-    {"strict", NULL,
+    {"json", nullptr, "print all fields as JSON", false},
+    {"live", nullptr, "also succeed while the node waits for its setup, for health checks", false},
+    {"strict", nullptr,
      "like --check, but also fail on any loss of money, and if your full node has failed", false},
     {},
 };
 
 static const struct command_option workers_options[] = {
-    {"away", NULL, "only workers that are not connected", false},
-    {"silent", NULL, "only connected workers that send no shares", false},
-    {"low", NULL, "only workers below half of their usual hashrate", false},
-    {"json", NULL, "print all fields as JSON", false},
+    {"away", nullptr, "only workers that are not connected", false},
+    {"silent", nullptr, "only connected workers that send no shares", false},
+    {"low", nullptr, "only workers below half of their usual hashrate", false},
+    {"json", nullptr, "print all fields as JSON", false},
     {},
 };
 
 static const struct command_option invite_options[] = {
     {"address", "HOST[:PORT]", "name or address at which the other node reaches this one", false},
-    {"new-secret", NULL, "first replace the pool's secret, which disconnects all other nodes",
+    {"new-secret", nullptr, "first replace the pool's secret, which disconnects all other nodes",
      false},
-    {"json", NULL, "print all fields as JSON", false},
+    {"json", nullptr, "print all fields as JSON", false},
     {},
 };
 
@@ -53,19 +53,19 @@ static const struct command_option audit_options[] = {
 };
 
 static const struct command_option ban_options[] = {
-    {"miners", NULL, "ban miners instead of a node", false},
+    {"miners", nullptr, "ban miners instead of a node", false},
     {"for", "TIME", "duration, for example 1d, 12h or 30m. Default: 1d", false},
     {"reason", "TEXT", "reason, for the audit log", false},
     {},
 };
 
 static const struct command_option unban_options[] = {
-    {"miners", NULL, "remove a ban of miners instead of a node", false},
+    {"miners", nullptr, "remove a ban of miners instead of a node", false},
     {},
 };
 
 static const struct command_option help_options[] = {
-    {"all", NULL, "list all commands, not only the common ones", false},
+    {"all", nullptr, "list all commands, not only the common ones", false},
     {},
 };
 

@@ -22,7 +22,7 @@ size_t console_width(void)
 bool console_has_colours(void)
 {
     const char *none = getenv("NO_COLOR"), *terminal = getenv("TERM");
-    return isatty(STDOUT_FILENO) && (none == NULL || none[0] == '\0') && terminal != NULL &&
+    return isatty(STDOUT_FILENO) && (none == nullptr || none[0] == '\0') && terminal != nullptr &&
            strcmp(terminal, "dumb") != 0;
 }
 
@@ -52,10 +52,10 @@ int command_print_answer(const struct command_line *line, const struct command_a
     struct show_out out = {&text,
                            console_width(),
                            console_has_colours(),
-                           coins == NULL ? NULL : coins->own,
-                           coins == NULL ? NULL : coins->aux,
-                           coins == NULL ? NULL : coins->aux_name,
-                           coins != NULL && coins->has_fast_blocks};
+                           coins == nullptr ? nullptr : coins->own,
+                           coins == nullptr ? nullptr : coins->aux,
+                           coins == nullptr ? nullptr : coins->aux_name,
+                           coins != nullptr && coins->has_fast_blocks};
     text = buffer_init(ANSWER_TEXT_MAX);
     if (command_line_has(line, "json") || !show_document(answer->name, answer->document, &out)) {
         write_bytes(&text, answer->text->data, answer->text->size);

@@ -19,7 +19,7 @@ struct command_answer {
     const char *name; // document name
     struct json_value document;
     const struct buffer *text;      // the document as received, without a newline
-    const struct show_coins *coins; // units of amounts; NULL: those that the document names
+    const struct show_coins *coins; // units of amounts; nullptr: those that the document names
 };
 // Prints the text as it is with --json, or if the document has no other form. Returns the exit
 // status.

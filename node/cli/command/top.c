@@ -16,7 +16,7 @@ struct watching {
     struct net_timer *tick;
     struct node_client *client;
     struct top *top;
-    const char *wanted; // the requested document; NULL: none
+    const char *wanted; // the requested document; nullptr: none
     size_t wanted_index;
     bool is_again; // query again after this answer
 };
@@ -36,7 +36,7 @@ static void request(struct watching *watching, size_t i)
 {
     watching->wanted_index = i;
     watching->wanted = top_wants(watching->top, i);
-    if (watching->wanted == NULL)
+    if (watching->wanted == nullptr)
         return;
     node_client_request(watching->client, watching->wanted);
     (void)node_client_send(watching->client);
@@ -44,8 +44,8 @@ static void request(struct watching *watching, size_t i)
 
 static void request_all(struct watching *watching)
 {
-    watching->is_again = watching->wanted != NULL;
-    if (watching->wanted == NULL)
+    watching->is_again = watching->wanted != nullptr;
+    if (watching->wanted == nullptr)
         request(watching, 0);
 }
 
@@ -53,15 +53,15 @@ static void on_answered(void *context, struct json *answer, const struct error *
 {
     struct watching *watching = context;
     const struct buffer *text = node_client_text(watching->client);
-    if (answer == NULL) {
+    if (answer == nullptr) {
         top_set_problem(watching->top, error->text);
-        watching->wanted = NULL;
+        watching->wanted = nullptr;
     } else {
         top_set_document(watching->top, watching->wanted, text->data, text->size);
         json_free(answer);
         request(watching, watching->wanted_index + 1);
     }
-    if (watching->wanted != NULL)
+    if (watching->wanted != nullptr)
         return;
     draw(watching);
     if (watching->is_again)
@@ -72,7 +72,7 @@ static void on_tick(void *context, struct now now)
 {
     struct watching *watching = context;
     net_timer_start(watching->tick, mono_after(now.mono, REFRESH_MS));
-    if (watching->wanted == NULL)
+    if (watching->wanted == nullptr)
         request_all(watching);
 }
 
@@ -124,7 +124,7 @@ static int watch(struct watching *watching)
     if (!net_loop_catch_signals(watching->loop, on_signal, watching))
         return command_fail(EXIT_FAILED, "cannot install signal handlers");
     watching->terminal = net_terminal_open(watching->loop, &events, watching);
-    if (watching->terminal == NULL)
+    if (watching->terminal == nullptr)
         return command_fail(EXIT_FAILED, "top needs a terminal for input and output; use "
                                          "\"shoal status --json\" in programs");
     on_tick(watching, net_loop_now(watching->loop));
@@ -140,7 +140,7 @@ int command_top(struct command_line *line)
     if (command_line_lacks_node(line))
         return command_fail_unreached(line, "no node of this user: ~/.shoal does not exist");
     struct watching watching = {.loop = net_loop_new()};
-    if (watching.loop == NULL)
+    if (watching.loop == nullptr)
         return command_fail(EXIT_FAILED, "cannot start the event loop: %s", strerror(errno));
     watching.client = node_client_new(watching.loop, line->config.data, on_answered, &watching);
     watching.tick = net_timer_new(watching.loop, on_tick, &watching);

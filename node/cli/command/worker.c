@@ -15,20 +15,20 @@
 static bool begins_with_address(struct node_client *client, const char *typed)
 {
     struct error ignored; // the next request fails in the same way
-    struct command_chains chains = {{NULL}};
+    struct command_chains chains = {{nullptr}};
     struct script script;
     struct json *status = node_client_get(client, "status", &ignored);
-    if (status != NULL)
+    if (status != nullptr)
         command_chains_read(&chains, json_root(status));
     json_free(status);
     for (size_t i = 0; i < COINS_RECORDED_MAX; i++) {
-        if (chains.of[i] != NULL && address_typed_decode(chains.of[i], typed, &script, &ignored))
+        if (chains.of[i] != nullptr && address_typed_decode(chains.of[i], typed, &script, &ignored))
             return true;
     }
     return false;
 }
 
-// The document "workers" with all that have this name. NULL with an error if there are none.
+// The document "workers" with all that have this name. nullptr with an error if there are none.
 static struct json *get_named(struct node_client *client, const struct command_worker *worker,
                               struct error *error)
 {
@@ -39,20 +39,20 @@ static struct json *get_named(struct node_client *client, const struct command_w
     if (has_address)
         json_write_text(request, "address", worker->address);
     struct json *json = node_client_answer(client, error);
-    if (json == NULL || json_size(json_get(json_root(json), "workers")) > 0)
+    if (json == nullptr || json_size(json_get(json_root(json), "workers")) > 0)
         return json;
     json_free(json);
     error_set(error, "no worker %sis named \"%s\"; \"shoal workers\" lists them",
               has_address ? "of this address " : "", worker->name);
-    return NULL;
+    return nullptr;
 }
 
-// `name` is NULL for a whole address.
+// `name` is nullptr for a whole address.
 static void set_worker(struct command_worker *worker, const char *address, const char *name)
 {
     snprintf(worker->address, sizeof(worker->address), "%s", address);
-    snprintf(worker->name, sizeof(worker->name), "%s", name == NULL ? "" : name);
-    worker->is_one = name != NULL;
+    snprintf(worker->name, sizeof(worker->name), "%s", name == nullptr ? "" : name);
+    worker->is_one = name != nullptr;
     worker->is_connected = false;
 }
 
@@ -63,16 +63,16 @@ bool command_worker_read(struct node_client *client, const char *typed,
         return error_set(error, "the argument is empty; name a worker or a payout address");
     if (begins_with_address(client, typed)) {
         struct address_typed address;
-        address_typed_read(NULL, typed, strlen(typed), &address);
+        address_typed_read(nullptr, typed, strlen(typed), &address);
         set_worker(worker, address.text, address_typed_worker(typed, &address));
         return true;
     }
     set_worker(worker, "", typed);
     struct json *named = get_named(client, worker, error);
-    bool is_name = named != NULL;
+    bool is_name = named != nullptr;
     json_free(named);
     if (!is_name)
-        set_worker(worker, typed, NULL);
+        set_worker(worker, typed, nullptr);
     return is_name || strlen(typed) >= ADDRESS_TEXT_MIN;
 }
 
@@ -90,7 +90,7 @@ bool command_worker_choose(struct node_client *client, enum command_worker_wish 
         return true;
     const struct command_worker typed = *worker;
     struct json *json = get_named(client, &typed, error);
-    if (json == NULL)
+    if (json == nullptr)
         return false;
     struct json_value first = json_first(json_get(json_root(json), "workers"));
     struct error list = {.text = ""};
@@ -137,7 +137,7 @@ static struct command_connection connection_of(struct json_value row)
     struct show_text peer = show_get_text(row, "peer");
     const char *port = strrchr(peer.value, ':');
     json_to_u64(json_get(row, "session"), &connection.session);
-    if (port == NULL || !ip_parse_host(peer.value, (size_t)(port - peer.value), &connection.ip))
+    if (port == nullptr || !ip_parse_host(peer.value, (size_t)(port - peer.value), &connection.ip))
         connection.ip = (struct ip){.family = IP_NONE};
     return connection;
 }
@@ -151,7 +151,7 @@ static bool add_page(struct node_client *client, const struct command_worker *wo
     json_write_u64(request, "from", list->from);
     json_write_u64(request, "limit", PAGE_ROWS);
     struct json *json = node_client_answer(client, error);
-    if (json == NULL)
+    if (json == nullptr)
         return false;
     struct json_value rows = json_get(json_root(json), "miners");
     list->items =
@@ -189,7 +189,7 @@ struct command_connection *command_worker_connections(struct node_client *client
     struct connections list = {};
     if (!gather_connections(client, worker, &list, error)) {
         free(list.items);
-        return NULL;
+        return nullptr;
     }
     *count = list.count;
     return list.items;

@@ -42,7 +42,8 @@ struct command_connection {
     struct ip ip; // IP_NONE for a Unix socket
 };
 // The connections of a chosen worker; without a name, those that use only the address. The caller
-// frees them. NULL with an error if there are none, or if other workers share one through a proxy.
+// frees them. nullptr with an error if there are none, or if other workers share one through a
+// proxy.
 struct command_connection *command_worker_connections(struct node_client *client,
                                                       const struct command_worker *worker,
                                                       size_t *count, struct error *error);

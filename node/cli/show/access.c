@@ -9,7 +9,7 @@ static const struct show_cell accounts_layout[] = {
     {.member = "has_totp"},
     {.member = "sessions"},
     {.member = "created_at", .fit = "<"},
-    {.member = NULL},
+    {.member = nullptr},
 };
 
 struct text_table *show_accounts_table(struct json_value answer)
@@ -34,7 +34,7 @@ static const struct show_cell tokens_layout[] = {
     {.member = "owner"},
     {.member = "expires_at", .fit = "<", .add = add_expiry},
     {.member = "used_at", .fit = "<", .if_null = "none known"},
-    {.member = NULL},
+    {.member = nullptr},
 };
 
 struct text_table *show_tokens_table(struct json_value answer)
@@ -52,7 +52,7 @@ static const struct show_cell audit_layout[] = {
     {.member = "action", .if_null = "-"},
     {.member = "what", .if_null = "-"},
     {.member = "result", .if_null = "-"},
-    {.member = NULL},
+    {.member = nullptr},
 };
 
 struct text_table *show_audit_table(struct json_value answer)

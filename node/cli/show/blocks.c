@@ -63,7 +63,7 @@ static const struct show_cell blocks_layout[] = {
     {.member = "number", .fit = "~<", .head = "node", .add = add_node},
     {.member = "user", .fit = "~=", .add = add_user},
     {.member = "id", .fit = "="},
-    {.member = NULL},
+    {.member = nullptr},
 };
 
 // Merges the blocks of this node with those of the others.
@@ -116,7 +116,7 @@ static const struct show_cell lost_layout[] = {
     {.member = "loss", .head = "cause", .add = add_loss},
     {.member = "finder", .fit = "~=", .head = "by", .add = add_finder},
     {.member = "id", .fit = "="},
-    {.member = NULL},
+    {.member = nullptr},
 };
 
 static void show_lost(struct json_value document, bool is_aux, struct show_out *out)
@@ -129,7 +129,7 @@ static void show_lost(struct json_value document, bool is_aux, struct show_out *
         return;
     write_format(out->text, "\nLost blocks of the whole pool (%" PRId64 "):\n",
                  show_get_number(of_coin, "lost_total"));
-    show_table(out, show_list_table(show_schema("blocks", "lost"), lost_layout, &rows), NULL);
+    show_table(out, show_list_table(show_schema("blocks", "lost"), lost_layout, &rows), nullptr);
 }
 
 void show_blocks(struct json_value document, struct show_out *out)
@@ -190,14 +190,14 @@ static const struct show_cell payees_layout[] = {
      .head = "on the other chain",
      .add = add_beside,
      .is_shown = has_beside},
-    {.member = NULL},
+    {.member = nullptr},
 };
 
 static const struct show_cell outputs_layout[] = {
     {.member = "address", .fit = "=", .head = "payee", .add = show_add_payee},
     {.member = "amount_sats"},
     {.member = "part"},
-    {.member = NULL},
+    {.member = nullptr},
 };
 
 struct text_table *show_outputs_table(struct json_value block, const char *coin)
@@ -228,7 +228,7 @@ static void show_payouts_of(struct json_value document, struct show_out *out)
         show_line(out, "next block", "%s%s: %s.", height,
                   show_get_amount(block, "value_sats", out).value,
                   show_get_text(block, "explanation").value);
-        show_table(out, show_outputs_table(block, out->coin), NULL);
+        show_table(out, show_outputs_table(block, out->coin), nullptr);
         if (!show_get_bool(block, "is_solo"))
             show_window(json_get(block, "window"), "Work paid by this block", out);
     } else {

@@ -7,7 +7,7 @@
 static struct show_text work_of(struct json_value object)
 {
     struct show_text text;
-    units_count(strtod(show_get_text(object, "work").value, NULL), text.value);
+    units_count(strtod(show_get_text(object, "work").value, nullptr), text.value);
     return text;
 }
 
@@ -34,7 +34,7 @@ static const struct show_cell lines_layout[] = {
     {.member = "due_sats"},
     {.member = "amount_sats"},
     {.member = "outcome", .head = "payout", .add = add_outcome},
-    {.member = NULL},
+    {.member = nullptr},
 };
 
 static void show_paid_window(struct json_value window, int64_t now, struct show_out *out)

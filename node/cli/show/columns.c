@@ -70,7 +70,7 @@ static struct cell format_member(const struct column *column, struct json_value 
 static void format_head(const char *head, const char *coin, char text[HEAD_SIZE])
 {
     const char *at = strstr(head, "COIN");
-    if (at == NULL)
+    if (at == nullptr)
         snprintf(text, HEAD_SIZE, "%s", head);
     else
         snprintf(text, HEAD_SIZE, "%.*s%.*s%s", (int)(at - head), head, SHOW_COIN_SIZE, coin,
@@ -81,21 +81,21 @@ static void format_head(const char *head, const char *coin, char text[HEAD_SIZE]
 static void choose(struct show_list *list, const struct column *column,
                    const struct show_cell *cell, const char *coin, struct buffer *headings)
 {
-    const char *fit = cell->fit == NULL ? "" : cell->fit;
+    const char *fit = cell->fit == nullptr ? "" : cell->fit;
     char head[HEAD_SIZE];
     assert(list->cells_count < TEXT_TABLE_COLUMNS_MAX);
-    format_head(cell->head == NULL ? column->head : cell->head, coin, head);
+    format_head(cell->head == nullptr ? column->head : cell->head, coin, head);
     write_format(headings, "%s%.*s%s%s", list->cells_count == 0 ? "" : "|", (int)strcspn(fit, "<"),
-                 fit, is_number(column) && strchr(fit, '<') == NULL ? ">" : "", head);
+                 fit, is_number(column) && strchr(fit, '<') == nullptr ? ">" : "", head);
     list->cells[list->cells_count].column = column;
     list->cells[list->cells_count++].layout = *cell;
 }
 
 static bool is_in_layout(const struct show_cell *layout, const char *member)
 {
-    while (layout->member != NULL && strcmp(layout->member, member) != 0)
+    while (layout->member != nullptr && strcmp(layout->member, member) != 0)
         layout++;
-    return layout->member != NULL;
+    return layout->member != nullptr;
 }
 
 static bool is_in_any_row(struct json_value list, const char *member)
@@ -112,13 +112,13 @@ struct show_list show_list_begin(const struct schema *schema, const struct show_
     const struct schema_members members = schema_members(schema);
     struct show_list list = {.cells_count = 0};
     struct buffer headings = buffer_init((size_t)TEXT_TABLE_COLUMNS_MAX * 2 * HEAD_SIZE);
-    for (const struct show_cell *cell = layout; cell->member != NULL; cell++) {
-        if (cell->is_shown == NULL || cell->is_shown(rows->list))
+    for (const struct show_cell *cell = layout; cell->member != nullptr; cell++) {
+        if (cell->is_shown == nullptr || cell->is_shown(rows->list))
             choose(&list, schema_get(schema, cell->member), cell, rows->coin, &headings);
     }
     for (size_t i = 0; i < members.count; i++) {
         const struct column *column = members.columns[i];
-        if (column->head != NULL && !is_in_layout(layout, column->name) &&
+        if (column->head != nullptr && !is_in_layout(layout, column->name) &&
             is_in_any_row(rows->list, column->name))
             choose(&list, column, &(struct show_cell){.fit = "~"}, rows->coin, &headings);
     }
@@ -134,13 +134,13 @@ void show_list_add(struct show_list *list, struct json_value row, const struct s
         const struct column *column = list->cells[i].column;
         const struct show_cell *layout = &list->cells[i].layout;
         char text[TEXT_SIZE];
-        if (layout->add != NULL) {
+        if (layout->add != nullptr) {
             layout->add(list->table, row, rows);
             continue;
         }
         struct cell cell = format_member(column, row, rows->now, text);
         text_table_add(list->table,
-                       cell.is == CELL_NULL && layout->if_null != NULL ? layout->if_null : text);
+                       cell.is == CELL_NULL && layout->if_null != nullptr ? layout->if_null : text);
         if (is_number(column))
             text_table_set_key(list->table, fmax(cell_number(&cell), 0)); // 0 for null
     }
@@ -178,7 +178,7 @@ static void show_object(const struct schema *schema, struct json_value object, c
             continue;
         if (column->type == COLUMN_NESTED && json_is_object(value)) {
             show_object(column->schema, value, skipped, now, out);
-        } else if (column->head != NULL) {
+        } else if (column->head != nullptr) {
             format_head(column->head, out->coin, head);
             format_member(column, object, now, text);
             show_line(out, head, "%s", text);

@@ -21,13 +21,13 @@ typedef void show_cell_add(struct text_table *table, struct json_value row,
                            const struct show_rows *rows);
 
 struct show_cell {
-    const char *member; // name of a column; NULL ends the layout
+    const char *member; // name of a column; nullptr ends the layout
     // Heading prefixes (text/table.h). Numbers are right-aligned unless `fit` ends with '<'.
     const char *fit;
     const char *head;    // heading for a column that has none because other tables share it
     const char *if_null; // instead of an empty text
-    show_cell_add *add;  // NULL: formats the member in its unit
-    bool (*is_shown)(struct json_value list); // NULL: always
+    show_cell_add *add;  // nullptr: formats the member in its unit
+    bool (*is_shown)(struct json_value list); // nullptr: always
 };
 
 // A table that is being filled. The rows passed to show_list_begin determine its columns.

@@ -43,7 +43,7 @@ bool show_get_bool(struct json_value object, const char *name)
 struct show_text show_get_coins(struct json_value object, const char *name)
 {
     struct show_text text = show_get_text(object, name);
-    units_coins(strtoull(text.value, NULL, 10), text.value);
+    units_coins(strtoull(text.value, nullptr, 10), text.value);
     return text;
 }
 
@@ -160,7 +160,7 @@ struct show_text show_get_payee(struct json_value object)
 const struct schema *show_schema(const char *document, const char *path)
 {
     const struct schema *schema = document_find(document)->route.schema;
-    return path == NULL ? schema : schema_get(schema, path)->schema;
+    return path == nullptr ? schema : schema_get(schema, path)->schema;
 }
 
 struct show_rows show_rows(struct json_value document, const char *name)
@@ -297,7 +297,7 @@ void show_headline(struct show_out *out, enum show_tone tone, const char *format
 
 void show_table(struct show_out *out, struct text_table *table, const char *empty)
 {
-    struct text_table_look look = {out->width, out->has_colours, empty == NULL ? "" : empty};
+    struct text_table_look look = {out->width, out->has_colours, empty == nullptr ? "" : empty};
     text_table_write(table, &look, out->text);
     text_table_free(table);
 }

@@ -14,7 +14,7 @@ struct show_coins show_coins(struct json_value status)
     if (!json_to_text(json_get(pool, "aux_coin"), coins.aux, SHOW_COIN_SIZE))
         snprintf(coins.aux, SHOW_COIN_SIZE, "aux coins");
     const struct aux_chain *aux = aux_chain_by_name(show_get_text(pool, "aux_chain").value);
-    coins.aux_name = aux == NULL ? "second coin" : chain_title(&aux->params);
+    coins.aux_name = aux == nullptr ? "second coin" : chain_title(&aux->params);
     coins.has_fast_blocks = show_get_number(pool, "blocks_per_level") > 1;
     return coins;
 }
@@ -23,13 +23,13 @@ static const struct {
     const char *name;
     void (*show)(struct json_value document, struct show_out *out);
     // After `show`, show_fields prints a line for each member with a heading, except those named
-    // here. NULL: show_fields is not called.
+    // here. nullptr: show_fields is not called.
     const char *skipped;
 } shows[] = {
-    {"overview", show_overview, NULL},
-    {"refused", show_refused, NULL},
-    {"reachability", show_reachability, NULL},
-    {"sync", show_sync, NULL},
+    {"overview", show_overview, nullptr},
+    {"refused", show_refused, nullptr},
+    {"reachability", show_reachability, nullptr},
+    {"sync", show_sync, nullptr},
     {"status", show_status, ""},
     {"miners", show_miners, ""},
     {"addresses", show_addresses, ""},
@@ -37,10 +37,10 @@ static const struct {
     {"address", show_address, "hashrate_10m hashrate_24h best_difficulty last_share_at"},
     {"blocks", show_blocks, ""},
     {"block", show_block, "found"},
-    {"block_head", show_block_head, NULL},
-    {"block_outputs", show_block_outputs, NULL},
-    {"breakdown_head", show_breakdown_head, NULL},
-    {"breakdown", show_breakdown, NULL},
+    {"block_head", show_block_head, nullptr},
+    {"block_outputs", show_block_outputs, nullptr},
+    {"breakdown_head", show_breakdown_head, nullptr},
+    {"breakdown", show_breakdown, nullptr},
     {"payouts", show_payouts, ""},
     {"payments", show_payments, ""},
     {"statement", show_statement, ""},
@@ -60,15 +60,15 @@ bool show_document(const char *name, struct json_value document, struct show_out
             continue;
         struct show_coins coins = show_coins(document);
         struct show_out with_coins = *out;
-        if (out->coin == NULL) {
+        if (out->coin == nullptr) {
             with_coins.coin = coins.own;
             with_coins.aux_coin = coins.aux;
             with_coins.aux_name = coins.aux_name;
             with_coins.has_fast_blocks = coins.has_fast_blocks;
         }
         shows[i].show(document, &with_coins);
-        if (shows[i].skipped != NULL)
-            show_fields(show_schema(name, NULL), document, shows[i].skipped, &with_coins);
+        if (shows[i].skipped != nullptr)
+            show_fields(show_schema(name, nullptr), document, shows[i].skipped, &with_coins);
         return true;
     }
     return false;

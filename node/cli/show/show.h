@@ -10,7 +10,7 @@ struct show_out {
     struct buffer *text;
     size_t width; // columns of the terminal; 0 without one: text is neither cut nor wrapped
     bool has_colours;
-    const char *coin;     // unit of amounts; NULL: use show_coins on the document
+    const char *coin;     // unit of amounts; nullptr: use show_coins on the document
     const char *aux_coin; // unit of amounts on the auxiliary chain
     const char *aux_name; // display name of that chain: "Dogecoin"
     bool has_fast_blocks;

@@ -46,7 +46,7 @@ struct top *top_new(bool has_colours)
 
 void top_free(struct top *top)
 {
-    if (top == NULL)
+    if (top == nullptr)
         return;
     for (size_t i = 0; i < DOCUMENTS_COUNT; i++) {
         json_free(top->documents[i]);
@@ -67,13 +67,13 @@ void top_resize(struct top *top, size_t columns, size_t rows)
 const char *top_wants(const struct top *top, size_t i)
 {
     const struct view_row *view = &top_views[top->view];
-    return i < view->documents_count ? document_names[view->documents[i]] : NULL;
+    return i < view->documents_count ? document_names[view->documents[i]] : nullptr;
 }
 
 static struct json_value root_of(const struct top *top, enum top_document document)
 {
     struct json_value none = {};
-    return top->documents[document] == NULL ? none : json_root(top->documents[document]);
+    return top->documents[document] == nullptr ? none : json_root(top->documents[document]);
 }
 
 static void remember_rate(struct top *top)
@@ -97,7 +97,7 @@ void top_set_document(struct top *top, const char *name, const void *text, size_
     json_free(top->documents[i]);
     buffer_reset(&top->texts[i]);
     write_bytes(&top->texts[i], text, size);
-    top->documents[i] = top->texts[i].failed ? NULL
+    top->documents[i] = top->texts[i].failed ? nullptr
                                              : json_parse((const char *)top->texts[i].data,
                                                           top->texts[i].size, TOKENS_MAX);
     error_clear(&top->problem);
@@ -140,7 +140,7 @@ struct text_table *top_table(const struct top *top, bool is_aux)
     case VIEW_WORKERS:
         return show_workers_table(root_of(top, WORKERS));
     case VIEW_KEYS:
-        return NULL;
+        return nullptr;
     }
     abort();
 }
@@ -185,7 +185,7 @@ static void add_lines(struct drawing *drawing, const struct buffer *text, size_t
     const char *at = (const char *)text->data, *end = at + text->size;
     for (size_t i = 0; at < end; i++) {
         const char *newline = memchr(at, '\n', (size_t)(end - at));
-        size_t size = newline == NULL ? (size_t)(end - at) : (size_t)(newline - at);
+        size_t size = newline == nullptr ? (size_t)(end - at) : (size_t)(newline - at);
         if (i >= first)
             add_text(drawing, at, size);
         at += size + 1;
@@ -309,8 +309,8 @@ static void add_table(struct drawing *drawing, struct text_table *table, const c
         text_table_sort(table, sort, top->is_reversed[top->view]);
     struct buffer text = buffer_init(FRAME_MAX);
     text_table_write(table, &look, &text);
-    const char *newline = text.size == 0 ? NULL : memchr(text.data, '\n', text.size);
-    if (newline != NULL) // the headings do not scroll
+    const char *newline = text.size == 0 ? nullptr : memchr(text.data, '\n', text.size);
+    if (newline != nullptr) // the headings do not scroll
         add_text(drawing, (const char *)text.data, (size_t)(newline - (const char *)text.data));
     add_lines(drawing, &text, 1 + (top->scroll < most ? top->scroll : most));
     buffer_clear(&text);
@@ -386,8 +386,8 @@ static void add_problem(struct drawing *drawing)
     if (!safe.failed)
         text_wrap(&lines, (const char *)safe.data, 0, top->columns);
     write_u8(&lines, '\0');
-    char *remainder = lines.failed ? NULL : (char *)lines.data;
-    for (char *end; remainder != NULL && (end = strchr(remainder, '\n')) != NULL;
+    char *remainder = lines.failed ? nullptr : (char *)lines.data;
+    for (char *end; remainder != nullptr && (end = strchr(remainder, '\n')) != nullptr;
          remainder = end + 1) {
         *end = '\0';
         add_bar(drawing, top->has_colours ? "1;31" : "1", remainder);
@@ -408,11 +408,11 @@ static void make_frame(struct top *top, struct buffer *frame)
     add_footer(&drawing);
 }
 
-// Returns the line at *at and advances *at; NULL past the end.
+// Returns the line at *at and advances *at; nullptr past the end.
 static const char *next_line(const struct buffer *frame, size_t *at)
 {
     if (*at >= frame->size)
-        return NULL;
+        return nullptr;
     const char *line = (const char *)frame->data + *at;
     *at += strlen(line) + 1;
     return line;
@@ -431,7 +431,7 @@ void top_draw(struct top *top, struct buffer *out)
     }
     for (size_t row = 1; row <= top->rows; row++) {
         const char *line = next_line(fresh, &at_fresh), *old = next_line(shown, &at_shown);
-        if (line == NULL || (old != NULL && strcmp(line, old) == 0))
+        if (line == nullptr || (old != nullptr && strcmp(line, old) == 0))
             continue;
         // Erase before writing: after a full line the cursor is on the last character and would
         // erase it.

@@ -15,7 +15,7 @@ void top_free(struct top *top);
 // The next drawing clears the screen first.
 void top_resize(struct top *top, size_t columns, size_t rows);
 
-// The name of the i-th document that the view needs; NULL past the end.
+// The name of the i-th document that the view needs; nullptr past the end.
 const char *top_wants(const struct top *top, size_t i);
 // Stores a received document (JSON, copied) and clears the problem.
 void top_set_document(struct top *top, const char *name, const void *text, size_t size);

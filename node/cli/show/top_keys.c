@@ -18,7 +18,7 @@ static enum top_action scroll_by(struct top *top, long rows)
 static enum top_action sort_by_next(struct top *top, bool is_forward)
 {
     struct text_table *table = top_table(top, false);
-    size_t count = table == NULL ? 0 : text_table_columns(table);
+    size_t count = table == nullptr ? 0 : text_table_columns(table);
     size_t *sort = &top->sorts[top->view];
     text_table_free(table);
     if (count == 0)

@@ -42,7 +42,7 @@ struct top {
     size_t scroll;      // rows of the list above the screen
     size_t scroll_most; // the highest value of scroll in the last drawing
     struct buffer texts[DOCUMENTS_COUNT];
-    struct json *documents[DOCUMENTS_COUNT]; // NULL: none yet
+    struct json *documents[DOCUMENTS_COUNT]; // nullptr: none yet
     struct error problem;                    // clear if there is none
     double rates[RATES_MAX];                 // oldest first
     size_t rates_count;
@@ -53,7 +53,7 @@ struct top {
 
 extern const struct view_row top_views[VIEWS_COUNT];
 
-// The list of the current view, unsorted; NULL for none. is_aux: its second list.
+// The list of the current view, unsorted; nullptr for none. is_aux: its second list.
 struct text_table *top_table(const struct top *top, bool is_aux);
 
 #endif

@@ -30,7 +30,7 @@ struct sha256_engine {
     void (*hash_digest)(const uint32_t state[8], struct hash256 *out);
     // SHA256d of a message that has two blocks with its padding.
     void (*hash_two_blocks)(const uint8_t blocks[128], struct hash256 *out);
-    // SHA256d of two headers in parallel; NULL if that is not faster than one after the other.
+    // SHA256d of two headers in parallel; nullptr if that is not faster than one after the other.
     void (*hash_two_headers)(const uint8_t headers[2][80], struct hash256 out[2]);
 };
 

@@ -7,7 +7,7 @@
 
 struct pow_memory {
     enum pow_kind kind;
-    struct scrypt_memory *scrypt; // NULL with SHA-256d
+    struct scrypt_memory *scrypt; // nullptr with SHA-256d
 };
 
 const struct pow_algorithm *pow_algorithm(enum pow_kind kind)
@@ -30,7 +30,7 @@ struct pow_memory *pow_memory_new(enum pow_kind kind)
 
 void pow_memory_free(struct pow_memory *memory)
 {
-    if (memory == NULL)
+    if (memory == nullptr)
         return;
     scrypt_memory_free(memory->scrypt);
     free(memory);

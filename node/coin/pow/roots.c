@@ -11,7 +11,7 @@ const struct roots_engine *roots_find_engine([[maybe_unused]] size_t count)
     if (count > 2 && (cpu_features() & (CPU_AVX2 | CPU_SHA_NI)) == CPU_AVX2)
         return &roots_engine_avx2;
 #endif
-    return NULL;
+    return nullptr;
 }
 
 // The 64-byte blocks of one message that remain to be hashed, including its padding. Blocks that
@@ -112,7 +112,7 @@ static void hash_in_lanes(const struct roots_engine *engine, const struct roots_
 void roots_hash(const struct roots_engine *engine, const struct roots_message *messages,
                 size_t count, struct hash256 *hashes)
 {
-    if (engine != NULL) {
+    if (engine != nullptr) {
         hash_in_lanes(engine, messages, count, hashes);
         return;
     }
@@ -127,7 +127,7 @@ void roots_hash(const struct roots_engine *engine, const struct roots_message *m
 void roots_compute(const struct roots_engine *engine, struct hash256 leaves[ROOTS_MAX],
                    size_t count, const struct hash256 *branch, size_t depth)
 {
-    if (engine != NULL) {
+    if (engine != nullptr) {
         engine->climb(leaves, branch, depth);
         return;
     }

@@ -24,7 +24,7 @@ struct roots_engine {
 };
 extern const struct roots_engine roots_engine_avx2, roots_engine_avx512; // x86-64 only
 
-// The fastest engine for `count` hashes. Here and below, a NULL engine hashes one at a time.
+// The fastest engine for `count` hashes. Here and below, a nullptr engine hashes one at a time.
 const struct roots_engine *roots_find_engine(size_t count);
 // SHA256d of up to ROOTS_MAX messages. With an engine, the longest message determines the time.
 void roots_hash(const struct roots_engine *engine, const struct roots_message *messages,

@@ -54,7 +54,7 @@ struct scrypt_memory *scrypt_memory_new(void)
     void *memory = aligned_alloc(SCRYPT_ALIGNMENT, sizeof(struct scrypt_memory) + table_size);
     // A lack of memory is fatal, as in node/base/memory.h, whose allocations are not aligned enough
     // for this use.
-    assert(memory != NULL);
+    assert(memory != nullptr);
     return memory;
 }
 

@@ -77,7 +77,7 @@ struct sha256 sha256_init_from_midstate(const struct sha256_midstate *state, uin
 void sha256_update(struct sha256 *sha, const void *data, size_t size)
 {
     if (size == 0)
-        return; // `data` may be NULL
+        return; // `data` may be nullptr
     const struct sha256_engine *engine = engine_in_use();
     const uint8_t *bytes = data;
     size_t held = sha->size % 64;

@@ -61,7 +61,7 @@ struct u256 target_work(const struct u256 *target)
     // 2^256 does not fit into 256 bits, but 2^256 = (2^256 - 1 - target) + (target + 1), and the
     // first part does.
     struct u256 left_over = u256_not(target);
-    struct u256 quotient = u256_divide(&left_over, &divisor, NULL);
+    struct u256 quotient = u256_divide(&left_over, &divisor, nullptr);
     return u256_add(&quotient, &one);
 }
 

@@ -76,7 +76,7 @@ const char *daemon_setting_advice(const char *text)
             (settings[i].name[size] == '*' || name[size] == '\0'))
             return settings[i].advice;
     }
-    return NULL;
+    return nullptr;
 }
 
 bool daemon_setting_is_network(const char *section)

@@ -3,7 +3,7 @@
 #ifndef SHOAL_NODE_CONFIG_VALUES_DAEMON_SETTING_H
 #define SHOAL_NODE_CONFIG_VALUES_DAEMON_SETTING_H
 
-// The advice for such a setting, to follow "NAME is "; NULL for any other name. `text` may be a
+// The advice for such a setting, to follow "NAME is "; nullptr for any other name. `text` may be a
 // whole line or flag, such as "-rpcport=8332". The advice does not repeat the value.
 const char *daemon_setting_advice(const char *text);
 // True for a section of bitcoin.conf, such as "main".

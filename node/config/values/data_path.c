@@ -12,11 +12,11 @@
 // stored path is read as it was written.
 static void make_absolute(const char *path, size_t size, char out[PATH_SIZE])
 {
-    char *folder = path[0] == '/' ? NULL : getcwd(NULL, 0);
+    char *folder = path[0] == '/' ? nullptr : getcwd(nullptr, 0);
     while (size > 0 && path[size - 1] == '/')
         size--;
-    snprintf(out, PATH_SIZE, "%s%s%.*s", folder == NULL ? "" : folder, folder == NULL ? "" : "/",
-             (int)size, path);
+    snprintf(out, PATH_SIZE, "%s%s%.*s", folder == nullptr ? "" : folder,
+             folder == nullptr ? "" : "/", (int)size, path);
     free(folder);
 }
 
@@ -44,12 +44,12 @@ char *data_path_read(const char *stored, const char *file)
 {
     char folder[PATH_SIZE];
     const char *name = strrchr(file, '/');
-    make_absolute(file, name == NULL ? 0 : (size_t)(name - file), folder);
+    make_absolute(file, name == nullptr ? 0 : (size_t)(name - file), folder);
     if (strncmp(stored, "./", 2) == 0)
         return join(folder, stored + 1);
     bool is_lost = stored[0] == '/' && access(stored, R_OK) != 0;
     // The former place of the directory is unknown, so each suffix of the path is tried.
-    for (const char *end = stored; is_lost && (end = strchr(end + 1, '/')) != NULL;) {
+    for (const char *end = stored; is_lost && (end = strchr(end + 1, '/')) != nullptr;) {
         char *moved = join(folder, end);
         if (end[1] != '\0' && access(moved, R_OK) == 0)
             return moved;

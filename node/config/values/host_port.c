@@ -23,7 +23,7 @@ static bool parse_host(const char *name, size_t size, char host[CONFIG_HOST_SIZE
 {
     struct ip ip;
     bool is_ipv6 = size > 2 && name[0] == '[' && name[size - 1] == ']';
-    if (is_ipv6 ? !ip_parse_host(name, size, &ip) : memchr(name, ':', size) != NULL)
+    if (is_ipv6 ? !ip_parse_host(name, size, &ip) : memchr(name, ':', size) != nullptr)
         return false;
     name += is_ipv6 ? 1 : 0;
     size -= is_ipv6 ? 2 : 0;
@@ -41,10 +41,10 @@ bool host_port_is_name(struct text_span text)
         text.size--;
     for (size_t i = 0; i < text.size; i++) {
         bool is_dot = text.at[i] == '.';
-        if (strchr(NAME_CHARACTERS, text.at[i]) == NULL || (is_dot && label_size == 0))
+        if (strchr(NAME_CHARACTERS, text.at[i]) == nullptr || (is_dot && label_size == 0))
             return false;
         label_size = is_dot ? 0 : label_size + 1;
-        digits = is_dot ? 0 : digits + (strchr(DIGITS, text.at[i]) != NULL);
+        digits = is_dot ? 0 : digits + (strchr(DIGITS, text.at[i]) != nullptr);
         if (label_size > LABEL_SIZE_MAX)
             return false;
     }
@@ -62,7 +62,7 @@ bool host_port_parse(struct text_span text, char host[CONFIG_HOST_SIZE], uint16_
                      struct error *wrong)
 {
     const char *colon = memrchr(text.at, ':', text.size);
-    if (colon == NULL || !parse_port(colon + 1, text.at + text.size, port))
+    if (colon == nullptr || !parse_port(colon + 1, text.at + text.size, port))
         return error_set(wrong, NO_PORT);
     return parse_host(text.at, (size_t)(colon - text.at), host) ||
            error_set(wrong, "has no valid host before the port");
@@ -76,7 +76,7 @@ bool host_port_parse_partly(const char *text, char host[CONFIG_HOST_SIZE], uint1
     *port = 0;
     if (text + strspn(text, DIGITS) == end)
         return text == end || parse_port(text, end, port) || error_set(wrong, NO_PORT);
-    if (colon != NULL && strchr(colon, ']') == NULL) {
+    if (colon != nullptr && strchr(colon, ']') == nullptr) {
         if (!parse_port(colon + 1, end, port))
             return error_set(wrong, NO_PORT);
         end = colon;

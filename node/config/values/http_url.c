@@ -8,10 +8,11 @@
 // libcurl's allocator, which is malloc from the start.
 static bool ask_libcurl(const char *text, char host[HTTP_HOST_SIZE], struct error *wrong)
 {
-    char *found = NULL;
+    char *found = nullptr;
     CURLU *url = curl_url();
-    CURLUcode code = url == NULL ? CURLUE_OUT_OF_MEMORY
-                                 : curl_url_set(url, CURLUPART_URL, text, CURLU_NON_SUPPORT_SCHEME);
+    CURLUcode code = url == nullptr
+                         ? CURLUE_OUT_OF_MEMORY
+                         : curl_url_set(url, CURLUPART_URL, text, CURLU_NON_SUPPORT_SCHEME);
     if (code == CURLUE_OK)
         code = curl_url_get(url, CURLUPART_HOST, &found, 0);
     if (code == CURLUE_OK && strlen(found) >= HTTP_HOST_SIZE)

@@ -19,7 +19,7 @@ static bool is_address(struct text_span text)
     uint16_t port;
     struct error wrong;
     for (size_t i = 0; i < text.size; i++) {
-        if (memchr(allowed, text.at[i], sizeof(allowed) - 1) == NULL)
+        if (memchr(allowed, text.at[i], sizeof(allowed) - 1) == nullptr)
             return false;
     }
     return text.size <= INVITATION_FIELD_MAX - KEY_SIZE &&

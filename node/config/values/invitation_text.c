@@ -46,7 +46,7 @@ static bool is_inserted(uint32_t code)
 {
     return utf8_is_blank(code) || utf8_is_hidden(code) || code == 0xad ||
            (code >= 0x2010 && code <= 0x2015) ||
-           (code < 0x80 && strchr(">|=\\-", (int)code) != NULL);
+           (code < 0x80 && strchr(">|=\\-", (int)code) != nullptr);
 }
 
 static struct squeezed_text squeeze(struct text_span text)
@@ -176,7 +176,7 @@ static enum invitation_result read_all(const struct squeezed_text *text,
     struct invitation next;
     bool is_ambiguous = false;
     const char *at = text->letters;
-    for (size_t i = 0; i < BEGINNINGS_MAX && (at = strstr(at, BEGINNING)) != NULL; i++) {
+    for (size_t i = 0; i < BEGINNINGS_MAX && (at = strstr(at, BEGINNING)) != nullptr; i++) {
         at += BEGINNING_SIZE;
         enum invitation_result result = read_at(text, (size_t)(at - text->letters), &next, error);
         if (result == INVITATION_OK && best == INVITATION_OK)
@@ -219,7 +219,7 @@ static enum invitation_result read_file(const char *path, struct invitation *inv
     enum invitation_result result = INVITATION_ABSENT;
     struct buffer text = buffer_init(2 * LIMIT_POOL_FILE_SIZE);
     if (text_file_read(path, LIMIT_POOL_FILE_SIZE, &text, &ignored) && text.size > 0 &&
-        memmem(text.data, text.size, pool_key, sizeof(pool_key) - 1) == NULL)
+        memmem(text.data, text.size, pool_key, sizeof(pool_key) - 1) == nullptr)
         result = invitation_text_read((struct text_span){(const char *)text.data, text.size},
                                       invitation, error);
     secret_clear(&text);
@@ -246,7 +246,7 @@ static bool must_hide(struct text_span word, struct text_span prefixed)
     if (!has_run(word, RUN_MIN))
         return false;
     return word.size >= ADDRESS_SIZE_MAX || strncasecmp(word.at, BEGINNING, BEGINNING_SIZE) == 0 ||
-           (one == NULL && address_find_coin(prefixed.at, prefixed.size) == NULL);
+           (one == nullptr && address_find_coin(prefixed.at, prefixed.size) == nullptr);
 }
 
 // The word that ends at `end`, with the letters and the colon before it if there are any.

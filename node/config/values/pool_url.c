@@ -10,16 +10,16 @@ static const struct {
     bool is_encrypted;
     const char *wrong;
 } schemes[] = {
-    {"stratum+tcp", false, NULL},
-    {"stratum", false, NULL},
-    {"tcp", false, NULL},
-    {"http", false, NULL}, // cgminer and its descendants connect to it by Stratum
-    {"stratum+ssl", true, NULL},
-    {"stratum+tls", true, NULL},
-    {"stratum+tcps", true, NULL},
-    {"stratums", true, NULL},
-    {"ssl", true, NULL},
-    {"tls", true, NULL},
+    {"stratum+tcp", false, nullptr},
+    {"stratum", false, nullptr},
+    {"tcp", false, nullptr},
+    {"http", false, nullptr}, // cgminer and its descendants connect to it by Stratum
+    {"stratum+ssl", true, nullptr},
+    {"stratum+tls", true, nullptr},
+    {"stratum+tcps", true, nullptr},
+    {"stratums", true, nullptr},
+    {"ssl", true, nullptr},
+    {"tls", true, nullptr},
     {"https", false, "is the address of a website, not of a Stratum server"},
     {"stratum2+tcp", false, "is for Stratum V2, which is not supported here"},
     {"stratum2+ssl", false, "is for Stratum V2, which is not supported here"},
@@ -32,7 +32,7 @@ static bool read_scheme(struct text_span scheme, struct pool_url *pool, struct e
         if (!url_part_is(scheme, schemes[i].name))
             continue;
         pool->is_encrypted = schemes[i].is_encrypted;
-        return schemes[i].wrong == NULL || error_set(wrong, "%s", schemes[i].wrong);
+        return schemes[i].wrong == nullptr || error_set(wrong, "%s", schemes[i].wrong);
     }
     return error_set(wrong, "begins with an unknown scheme");
 }
@@ -62,7 +62,7 @@ void pool_url_name(const char *text, char name[POOL_URL_NAME_SIZE])
     struct error wrong;
     if (!pool_url_parse(text, &pool, &wrong) || pool.is_own_pool)
         snprintf(name, POOL_URL_NAME_SIZE, "another node of this pool");
-    else if (strchr(pool.host, ':') != NULL)
+    else if (strchr(pool.host, ':') != nullptr)
         snprintf(name, POOL_URL_NAME_SIZE, "[%s]:%u", pool.host, (unsigned)pool.port);
     else
         snprintf(name, POOL_URL_NAME_SIZE, "%s:%u", pool.host, (unsigned)pool.port);

@@ -12,7 +12,7 @@
 static const struct {
     const char *name, *wrong;
 } schemes[] = {
-    {"socks5", NULL},    {"socks5h", NULL},    {"socks", NULL},       {"socks4", SOCKS4},
+    {"socks5", nullptr}, {"socks5h", nullptr}, {"socks", nullptr},    {"socks4", SOCKS4},
     {"socks4a", SOCKS4}, {"http", HTTP_PROXY}, {"https", HTTP_PROXY},
 };
 
@@ -20,7 +20,7 @@ static bool check_scheme(struct text_span scheme, struct error *wrong)
 {
     for (size_t i = 0; i < sizeof(schemes) / sizeof(schemes[0]); i++) {
         if (url_part_is(scheme, schemes[i].name))
-            return schemes[i].wrong == NULL || error_set(wrong, "%s", schemes[i].wrong);
+            return schemes[i].wrong == nullptr || error_set(wrong, "%s", schemes[i].wrong);
     }
     return error_set(wrong, "begins with an unknown scheme");
 }
@@ -75,6 +75,6 @@ bool proxy_url_read(char text[PROXY_URL_SIZE], struct error *wrong)
 
 void proxy_url_name(const struct proxy_url *proxy, char name[PROXY_URL_NAME_SIZE])
 {
-    snprintf(name, PROXY_URL_NAME_SIZE, strchr(proxy->host, ':') != NULL ? "[%s]:%u" : "%s:%u",
+    snprintf(name, PROXY_URL_NAME_SIZE, strchr(proxy->host, ':') != nullptr ? "[%s]:%u" : "%s:%u",
              proxy->host, (unsigned)proxy->port);
 }

@@ -51,7 +51,7 @@ static const struct {
     {"ntfy", RECEIVER_NTFY, "https"},
     {"ntfy+https", RECEIVER_NTFY, "https"},
     {"ntfy+http", RECEIVER_NTFY, "http"},
-    {"telegram", RECEIVER_TELEGRAM, NULL}, // telegram://TOKEN/CHAT has no host
+    {"telegram", RECEIVER_TELEGRAM, nullptr}, // telegram://TOKEN/CHAT has no host
     {"telegram+https", RECEIVER_TELEGRAM, "https"},
     {"telegram+http", RECEIVER_TELEGRAM, "http"},
     {"discord+https", RECEIVER_DISCORD, "https"},
@@ -100,22 +100,23 @@ static bool read_parameter(const struct parts *parts, const char *name,
     return true;
 }
 
-// The last name of a path, if it is in this folder; else NULL. A proxy may add folders before it.
+// The last name of a path, if it is in this folder; else nullptr. A proxy may add folders before
+// it.
 static const char *find_name_in(const char *path, const char *folder)
 {
     const char *slash = strrchr(path, '/');
     size_t size = strlen(folder);
-    if (slash == NULL || (size_t)(slash - path) < size)
-        return NULL;
+    if (slash == nullptr || (size_t)(slash - path) < size)
+        return nullptr;
     const char *start = slash - size;
     return strncmp(start, folder, size) == 0 && (start == path || start[-1] == '/') ? slash + 1
-                                                                                    : NULL;
+                                                                                    : nullptr;
 }
 
 static bool is_mattermost(const struct parts *parts)
 {
     const char *id = find_name_in(parts->path, "hooks");
-    return id != NULL && strlen(id) == MATTERMOST_ID_SIZE &&
+    return id != nullptr && strlen(id) == MATTERMOST_ID_SIZE &&
            strspn(id, "abcdefghijklmnopqrstuvwxyz0123456789") == MATTERMOST_ID_SIZE;
 }
 
@@ -123,7 +124,7 @@ static bool is_gotify(const struct parts *parts)
 {
     char token[RECEIVER_PART_SIZE];
     const char *slash = strrchr(parts->path, '/');
-    return strcmp(slash == NULL ? parts->path : slash + 1, "message") == 0 &&
+    return strcmp(slash == nullptr ? parts->path : slash + 1, "message") == 0 &&
            read_parameter(parts, "token", token) && token[0] != '\0';
 }
 
@@ -164,7 +165,7 @@ static bool read_link(const struct parts *parts, const char *name, char out[RECE
     if (size > 0 && out[size - 1] == '/')
         out[size - 1] = '\0';
     const struct url link = url_split(out);
-    return size == 0 || (strchr(out, ' ') == NULL && url_is_http(&link));
+    return size == 0 || (strchr(out, ' ') == nullptr && url_is_http(&link));
 }
 
 static const char *set_ntfy(const struct parts *parts, struct receiver *receiver)
@@ -182,7 +183,7 @@ static const char *set_ntfy(const struct parts *parts, struct receiver *receiver
         !read_link(parts, "public", receiver->public_url))
         return "has a value of click or public that does not begin with http:// or https://";
     // JSON is sent to the root of the server.
-    return join(receiver->url, sizeof(receiver->url), parts, "") ? NULL : "is too long";
+    return join(receiver->url, sizeof(receiver->url), parts, "") ? nullptr : "is too long";
 }
 
 // Reads the topic of a Telegram group: from CHAT/TOPIC, or from the Bot API's parameter
@@ -196,21 +197,21 @@ static bool read_thread(const struct parts *parts, struct receiver *receiver)
         return false;
     const char *text = named[0] != '\0' ? named : after_chat;
     size_t size = strlen(text);
-    receiver->thread = (uint32_t)strtoul(text, NULL, 10);
+    receiver->thread = (uint32_t)strtoul(text, nullptr, 10);
     return size <= 9 && strspn(text, "0123456789") == size;
 }
 
 // telegram://TOKEN/CHAT, or the URL of the method: https://HOST/botTOKEN/sendMessage?chat_id=CHAT
 static const char *set_telegram(const struct parts *parts, struct receiver *receiver)
 {
-    bool is_short = parts->scheme == NULL;
+    bool is_short = parts->scheme == nullptr;
     const char *server = is_short ? "https://" TELEGRAM_HOST : parts->scheme;
     char token[128];
     const char *given = is_short ? parts->host : parts->path;
     // A token begins with digits; Telegram's own URLs have "bot" before it.
     snprintf(token, sizeof(token), "%.127s", strncasecmp(given, "bot", 3) == 0 ? given + 3 : given);
     cut(token, "/");
-    if (strchr(token, ':') == NULL)
+    if (strchr(token, ':') == nullptr)
         return "has no bot token such as 123456:ABC-DEF";
     bool has_chat = is_short ? decode(parts->path, receiver->to)
                              : read_parameter(parts, "chat_id", receiver->to);
@@ -220,13 +221,13 @@ static const char *set_telegram(const struct parts *parts, struct receiver *rece
         return "has no chat: write telegram://TOKEN/CHAT";
     int size = snprintf(receiver->url, sizeof(receiver->url), "%s%s%s/bot%s/sendMessage", server,
                         is_short ? "" : "://", is_short ? "" : parts->host, token);
-    return size > 0 && (size_t)size < sizeof(receiver->url) ? NULL : "is too long";
+    return size > 0 && (size_t)size < sizeof(receiver->url) ? nullptr : "is too long";
 }
 
 static bool is_mail_address(const char *text)
 {
     const char *at = strrchr(text, '@');
-    return at != NULL && at != text && at[1] != '\0' && strpbrk(text, " <>,;\"\\") == NULL;
+    return at != nullptr && at != text && at[1] != '\0' && strpbrk(text, " <>,;\"\\") == nullptr;
 }
 
 static const char *set_mail(const struct parts *parts, struct receiver *receiver)
@@ -244,7 +245,7 @@ static const char *set_mail(const struct parts *parts, struct receiver *receiver
                          strcmp(parts->scheme, "smtp") == 0;
     int size = snprintf(receiver->url, sizeof(receiver->url), "%s://%s%s", parts->scheme,
                         parts->host, is_submission ? SUBMISSION_PORT : "");
-    return size > 0 && (size_t)size < sizeof(receiver->url) ? NULL : "is too long";
+    return size > 0 && (size_t)size < sizeof(receiver->url) ? nullptr : "is too long";
 }
 
 // A webhook's path and query are used unchanged.
@@ -253,7 +254,7 @@ static const char *set_url(const struct parts *parts, struct receiver *receiver)
     char path[2 * URL_SIZE];
     snprintf(path, sizeof(path), "%s%s%s", parts->path, parts->query[0] == '\0' ? "" : "?",
              parts->query);
-    return join(receiver->url, sizeof(receiver->url), parts, path) ? NULL : "is too long";
+    return join(receiver->url, sizeof(receiver->url), parts, path) ? nullptr : "is too long";
 }
 
 // Without wait=true, Discord also reports success for a message that it has not saved.
@@ -268,7 +269,7 @@ static const char *set_discord(const struct parts *parts, struct receiver *recei
             size += (size_t)snprintf(path + size, sizeof(path) - size, "%s&", one);
     }
     snprintf(path + size, sizeof(path) - size, "wait=true");
-    return join(receiver->url, sizeof(receiver->url), parts, path) ? NULL : "is too long";
+    return join(receiver->url, sizeof(receiver->url), parts, path) ? nullptr : "is too long";
 }
 
 static const char *set_kind(const struct parts *parts, struct receiver *receiver)
@@ -294,18 +295,18 @@ static const char *set_kind(const struct parts *parts, struct receiver *receiver
     return "";
 }
 
-// Splits "ADDRESS URL". Returns the URL, or NULL if there is more than one word before it.
+// Splits "ADDRESS URL". Returns the URL, or nullptr if there is more than one word before it.
 static const char *read_audience(const char *text, struct receiver *receiver)
 {
     size_t size = strcspn(text, " \t");
     if (text[size] == '\0')
         return text;
     if (size >= sizeof(receiver->audience))
-        return NULL;
+        return nullptr;
     memcpy(receiver->audience, text, size);
     receiver->audience[size] = '\0';
     text += size + strspn(text + size, " \t");
-    return text[strcspn(text, " \t")] == '\0' ? text : NULL;
+    return text[strcspn(text, " \t")] == '\0' ? text : nullptr;
 }
 
 static void copy_part(struct text_span part, size_t skipped, char out[URL_SIZE])
@@ -335,9 +336,9 @@ static bool parse_url(const char *text, struct receiver *receiver, struct error 
     if (!url_read_login(&url, receiver->user, receiver->password, RECEIVER_PART_SIZE))
         return error_set(error, "has no valid user and password");
     // Without a scheme, you@example.org would be an account at the website of the mail provider.
-    if (!url.has_scheme && strchr(text, '@') != NULL && parts.path[0] == '\0')
+    if (!url.has_scheme && strchr(text, '@') != nullptr && parts.path[0] == '\0')
         return error_set_code(error, ERROR_ONCE_ACCEPTED, ONLY_MAIL_ADDRESS);
-    bool has_name = url.has_scheme || strchr(parts.host, '.') != NULL;
+    bool has_name = url.has_scheme || strchr(parts.host, '.') != nullptr;
     if (parts.host[0] == '\0' || !has_name)
         return error_set(error, "has no host");
     if (receiver->kind == RECEIVER_WEBHOOK)
@@ -346,11 +347,11 @@ static bool parse_url(const char *text, struct receiver *receiver, struct error 
         return error_set_code(error, ERROR_ONCE_ACCEPTED, "is only the name of a host");
     // The rest of the password would become a part of the receiver's name.
     if (receiver->kind == RECEIVER_MAIL &&
-        strchr(strchrnul(strchrnul(parts.path, '@'), '/'), '@') != NULL)
+        strchr(strchrnul(strchrnul(parts.path, '@'), '/'), '@') != nullptr)
         return error_set_code(error, ERROR_ONCE_ACCEPTED,
                               "has / in its password: write %%2F instead");
     const char *fault = set_kind(&parts, receiver);
-    return fault == NULL || error_set(error, "%s", fault);
+    return fault == nullptr || error_set(error, "%s", fault);
 }
 
 bool receiver_parse(const char *text, struct receiver *receiver, struct error *error)
@@ -359,7 +360,7 @@ bool receiver_parse(const char *text, struct receiver *receiver, struct error *e
     const char *url = read_audience(text, receiver);
     if (url_split(receiver->audience).has_scheme)
         return error_set(error, "has a space in its URL");
-    if (url == NULL)
+    if (url == nullptr)
         return error_set(error, "has more than an address before the URL");
     return parse_url(url, receiver, error);
 }

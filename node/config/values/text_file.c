@@ -12,7 +12,7 @@ static bool has_mark(const void *data, size_t size, const char *mark)
     return size >= strlen(mark) && memcmp(data, mark, strlen(mark)) == 0;
 }
 
-// Returns NULL, or the problem with the line in which the text ends. iconv takes the byte order
+// Returns nullptr, or the problem with the line in which the text ends. iconv takes the byte order
 // from the mark, and drops it.
 static const char *convert_utf16(const void *data, size_t size, struct buffer *text)
 {
@@ -25,12 +25,12 @@ static const char *convert_utf16(const void *data, size_t size, struct buffer *t
     iconv_close(converter);
     write_bytes(text, converted, (size_t)(out - converted));
     memory_free_secret(converted, (size_t)(out - converted));
-    return is_valid ? NULL : "is not valid UTF-16";
+    return is_valid ? nullptr : "is not valid UTF-16";
 }
 
 bool text_file_decode(const void *data, size_t size, struct buffer *text, struct error *wrong)
 {
-    const char *problem = NULL;
+    const char *problem = nullptr;
     if (has_mark(data, size, "\xff\xfe") || has_mark(data, size, "\xfe\xff"))
         problem = convert_utf16(data, size, text);
     else if (has_mark(data, size, "\xef\xbb\xbf"))
@@ -43,7 +43,7 @@ bool text_file_decode(const void *data, size_t size, struct buffer *text, struct
     size_t good = text->size == 0 ? 0 : strnlen(begin, text->size);
     if (good < text->size)
         problem = "has a zero byte, like UTF-16 without a byte order mark";
-    if (problem == NULL)
+    if (problem == nullptr)
         return true;
     plain_text_refuse((struct text_span){begin, good}, problem, wrong);
     while (good > 0 && begin[good - 1] != '\n' && begin[good - 1] != '\r')
@@ -69,19 +69,19 @@ bool text_file_read_bytes(const char *path, size_t size_max, struct buffer *out,
     uint8_t chunk[4096];
     size_t size;
     FILE *file = fopen(path, "rbe");
-    while (file != NULL && out->size <= size_max && !out->failed &&
+    while (file != nullptr && out->size <= size_max && !out->failed &&
            (size = fread(chunk, 1, sizeof(chunk), file)) > 0)
         write_bytes(out, chunk, size);
-    bool is_read = file != NULL && ferror(file) == 0;
+    bool is_read = file != nullptr && ferror(file) == 0;
     bool is_large = is_read && (out->size > size_max || out->failed);
     if (!is_read)
         error_set(wrong, "%s",
-                  file != NULL && errno == EISDIR
+                  file != nullptr && errno == EISDIR
                       ? "Is a directory; Docker creates one if the file to mount is missing"
                       : strerror(errno));
     else if (is_large)
         error_set(wrong, "too large: at most %zu KiB", size_max / 1024);
-    if (file != NULL)
+    if (file != nullptr)
         fclose(file);
     return is_read && !is_large;
 }

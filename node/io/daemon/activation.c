@@ -68,7 +68,7 @@ static bool excludes_early_upgrade(const struct chain_params *params, struct jso
 static bool has_rejoined(const struct coin_daemon *daemon)
 {
     const struct templates_state *templates = &daemon->backend->templates;
-    return templates->current != NULL && templates->daemon != NO_DAEMON &&
+    return templates->current != nullptr && templates->daemon != NO_DAEMON &&
            !activation_disagrees(&daemon->backend->daemons[templates->daemon]) &&
            daemon->height >= daemon->activation.template_height &&
            hash_equal(&daemon->tip, &templates->current->prev);

@@ -61,7 +61,7 @@ void call_slot_send(struct call_slot *slot, struct coin_daemon *daemon, int64_t 
 
 struct coin_daemon *backend_active(struct backend *backend)
 {
-    return backend->active == NO_DAEMON ? NULL : &backend->daemons[backend->active];
+    return backend->active == NO_DAEMON ? nullptr : &backend->daemons[backend->active];
 }
 
 void backend_leave_active(struct backend *backend)
@@ -98,7 +98,7 @@ static size_t find_best(struct backend *backend, struct now now)
         for (size_t i = 0; i < backend->config.daemons_count; i++) {
             const struct coin_daemon *daemon = &backend->daemons[i];
             if (coin_daemon_rank(daemon) <= sought &&
-                (active == NULL || daemon == active || replaces(daemon, active, sought, now)))
+                (active == nullptr || daemon == active || replaces(daemon, active, sought, now)))
                 return i;
         }
     }
@@ -268,7 +268,7 @@ static bool make_parts(struct backend *backend, struct error *error)
                                    .is_low_priority = net_loop_cores(backend->loop) == 1,
                                    .reserves_cores = true});
     backend->timer = net_timer_new(backend->loop, backend_tick, backend);
-    if (backend->http == NULL)
+    if (backend->http == nullptr)
         return false;
     size_t count = backend->config.daemons_count;
     if (count == 0 || count > LIMIT_DAEMONS) {
@@ -307,7 +307,7 @@ struct backend *backend_new(struct net_loop *loop, const struct env *env,
     init_parts(backend);
     if (!make_parts(backend, error)) {
         backend_free(backend);
-        return NULL;
+        return nullptr;
     }
     memset(backend->config.daemons, 0, sizeof(backend->config.daemons));
     backend_wake(backend);
@@ -316,7 +316,7 @@ struct backend *backend_new(struct net_loop *loop, const struct env *env,
 
 void backend_free(struct backend *backend)
 {
-    if (backend == NULL)
+    if (backend == nullptr)
         return;
     submit_clear(backend);
     templates_clear(backend);
@@ -345,7 +345,7 @@ void backend_continue(struct backend *backend, struct block_template *block_temp
 
 void backend_take_over(struct backend *backend, struct backend *old)
 {
-    if (backend != NULL && old->templates.current != NULL) {
+    if (backend != nullptr && old->templates.current != nullptr) {
         struct templates_state *templates = &backend->templates;
         backend_continue(backend, old->templates.current);
         templates->asked_at = old->templates.asked_at;

@@ -27,7 +27,7 @@ struct backend;
 
 struct backend_daemon_config {
     const char *url;  // http://[user:password@]host[:port][/path]; default port: that of the chain
-    const char *user; // NULL or empty: from the URL, else from the cookie file, else none
+    const char *user; // nullptr or empty: from the URL, else from the cookie file, else none
     const char *password;
     const char *cookie_file; // read before the first call and again after HTTP status 401
     // No daemon is configured, and `url` is the usual one of this machine (local.h). Without other
@@ -109,7 +109,7 @@ struct backend_events {
     void *headers_context; // passed to the four events below
     // The daemon in use has accepted a new block, whose template follows; backend_fetch_headers
     // gets its header first. The same tip is reported once, and an older one may follow a newer
-    // one. NULL: the owner can do nothing without the template.
+    // one. nullptr: the owner can do nothing without the template.
     void (*tip_changed)(void *context, const struct hash256 *tip);
     // `count` headers of HEADER_SIZE bytes, ascending, each the child of the previous one.
     void (*headers_arrived)(void *context, const uint8_t *headers, size_t count);
@@ -122,18 +122,18 @@ struct backend_events {
     void (*block_result)(void *context, const struct block_report *report);
 };
 
-// Starts polling at once. Returns NULL with a message in `error` if the configuration is wrong (a
-// URL, no daemon) or the HTTP client cannot start. Copies the texts of the configuration; borrows
-// env, loop and params.
+// Starts polling at once. Returns nullptr with a message in `error` if the configuration is wrong
+// (a URL, no daemon) or the HTTP client cannot start. Copies the texts of the configuration;
+// borrows env, loop and params.
 struct backend *backend_new(struct net_loop *loop, const struct env *env,
                             const struct backend_config *config,
                             const struct backend_events *events, struct error *error);
 void backend_free(struct backend *backend); // not from inside an event
 
-// Replaces the daemons of `old` while the node runs, or only retires them if backend is NULL. The
-// current template stays in use, no longer than it would have otherwise, until this backend has a
-// fresh one. From then on `old` only submits blocks: pending ones and those passed to it later. Its
-// events about them continue.
+// Replaces the daemons of `old` while the node runs, or only retires them if backend is nullptr.
+// The current template stays in use, no longer than it would have otherwise, until this backend has
+// a fresh one. From then on `old` only submits blocks: pending ones and those passed to it later.
+// Its events about them continue.
 void backend_take_over(struct backend *backend, struct backend *old);
 // Continues with the template of a process that this one replaces: it stays in use for
 // unsafe_after_ms unless a daemon confirms it.
@@ -184,7 +184,7 @@ struct refused_branches {
     } tips[REFUSED_BRANCHES_MAX];
     size_t count;
 };
-// The refused branches of the active daemon; NULL before the first query. The daemon is queried
+// The refused branches of the active daemon; nullptr before the first query. The daemon is queried
 // once a minute for as long as this function is called.
 const struct refused_branches *backend_refused_branches(struct backend *backend);
 
@@ -256,7 +256,7 @@ int64_t backend_tip_time(const struct backend *backend, const struct hash256 *ti
 bool backend_is_serving(const struct backend *backend);
 // True while a block waits for the result of a daemon.
 bool backend_is_submitting(const struct backend *backend);
-// backend may be NULL: the view then has no daemons and is all zero.
+// backend may be nullptr: the view then has no daemons and is all zero.
 void backend_get_view(struct backend *backend, struct backend_view *view);
 
 #endif

@@ -50,10 +50,10 @@ static void on_branches(void *context, const struct daemon_answer *answer)
     struct coin_daemon *daemon = context;
     struct error error;
     struct rpc_reply reply;
-    struct json *json = NULL;
-    if (answer->body != NULL)
+    struct json *json = nullptr;
+    if (answer->body != nullptr)
         json = daemon_parse_reply(&daemon->client, answer, "getchaintips", &reply, &error);
-    if (json != NULL) {
+    if (json != nullptr) {
         daemon->branches.refused.count = 0;
         for (struct json_value tip = json_first(reply.result); json_exists(tip);
              tip = json_next(tip))
@@ -79,9 +79,9 @@ void branches_request(struct coin_daemon *daemon)
 const struct refused_branches *backend_refused_branches(struct backend *backend)
 {
     if (backend->active == NO_DAEMON)
-        return NULL;
+        return nullptr;
     struct daemon_branches *branches = &backend_active(backend)->branches;
     struct now now = net_loop_now(backend->loop);
     branches->is_wanted = mono_is_due(branches->again_at, now);
-    return mono_is_due(branches->valid_until, now) ? NULL : &branches->refused;
+    return mono_is_due(branches->valid_until, now) ? nullptr : &branches->refused;
 }

@@ -21,7 +21,7 @@ static_assert(CHAIN_QUERY_QUESTIONS_MAX < MANY_CALLS_MAX, "the question for the 
 const struct block_template *chain_query_template(const struct backend *backend)
 {
     const struct templates_state *templates = &backend->templates;
-    return backend->active == NO_DAEMON || templates->is_doubted ? NULL : templates->current;
+    return backend->active == NO_DAEMON || templates->is_doubted ? nullptr : templates->current;
 }
 
 // A daemon that is fast by other rules has changed at an unknown height. If all its blocks count as
@@ -40,7 +40,7 @@ static struct pace read_other_pace(const struct backend *backend,
 bool chain_query_tip(const struct backend *backend, struct chain_query_tip *tip)
 {
     const struct block_template *current = chain_query_template(backend);
-    if (current == NULL)
+    if (current == nullptr)
         return false;
     *tip = (struct chain_query_tip){current->prev, current->height - 1,
                                     current->min_time > 0 ? current->min_time - 1 : 0,
@@ -61,11 +61,11 @@ static void write_call(void *context, size_t i, struct json_writer *writer)
     if (question->is_by_id) {
         hash_to_display(&question->id, text);
         rpc_begin_call(writer, i, "getblockheader");
-        json_write_text(writer, NULL, text);
-        json_write_bool(writer, NULL, true);
+        json_write_text(writer, nullptr, text);
+        json_write_bool(writer, nullptr, true);
     } else {
         rpc_begin_call(writer, i, "getblockhash");
-        json_write_i64(writer, NULL, question->height);
+        json_write_i64(writer, nullptr, question->height);
     }
     rpc_end_call(writer);
 }
@@ -107,7 +107,7 @@ static void on_ended(void *context, const char *)
         const struct chain_query_answer *answer = &query->answers[i];
         if (answer->is_given)
             query->events.answered(query->events.context, &query->questions[i],
-                                   answer->has_block ? &answer->id : NULL);
+                                   answer->has_block ? &answer->id : nullptr);
     }
 }
 
@@ -142,39 +142,39 @@ static struct bytes_view find_result(const struct buffer *body)
     static const char name[] = "\"result\"";
     const uint8_t *at = memmem(body->data, body->size, name, sizeof(name) - 1);
     const uint8_t *end = body->data + body->size;
-    if (at == NULL)
-        return (struct bytes_view){NULL, 0};
+    if (at == nullptr)
+        return (struct bytes_view){nullptr, 0};
     at += sizeof(name) - 1;
     while (at < end && (*at == ':' || *at <= ' '))
         at++;
     if (at == end || *at++ != '"')
-        return (struct bytes_view){NULL, 0};
+        return (struct bytes_view){nullptr, 0};
     size_t size = (size_t)(end - at), size_max = 2 * (size_t)BLOCK_PAYOUTS_SIZE_MAX;
     size = size < size_max ? size : size_max;
     const uint8_t *quote = memchr(at, '"', size);
-    return (struct bytes_view){at, quote == NULL ? size : (size_t)(quote - at)};
+    return (struct bytes_view){at, quote == nullptr ? size : (size_t)(quote - at)};
 }
 
 static void on_block(void *context, const struct daemon_answer *answer)
 {
     struct coin_daemon *daemon = context;
     const struct chain_query_events *events = &daemon->backend->query.events;
-    if (answer->body == NULL) {
+    if (answer->body == nullptr) {
         if (answer->status == HTTP_FORBIDDEN)
-            events->block_arrived(events->context, NULL, 0, answer->error->text);
+            events->block_arrived(events->context, nullptr, 0, answer->error->text);
         return;
     }
     struct bytes_view hex = find_result(answer->body);
     size_t size = hex.size / 2;
     uint8_t *bytes = memory_new(size + 1, 1);
     if (size >= HEADER_SIZE && hex_decode((const char *)hex.data, hex.size, bytes, size)) {
-        events->block_arrived(events->context, bytes, size, NULL);
+        events->block_arrived(events->context, bytes, size, nullptr);
     } else {
         struct error error = {.text = "the answer to getblock is not a block"};
         struct rpc_reply reply = {.is_error = false};
         json_free(daemon_parse_reply(&daemon->client, answer, "getblock", &reply, &error));
         if (reply.is_error && reply.code != RPC_WARMING_UP)
-            events->block_arrived(events->context, NULL, 0, error.text);
+            events->block_arrived(events->context, nullptr, 0, error.text);
     }
     free(bytes);
 }
@@ -210,12 +210,12 @@ void chain_query_request_block(struct backend *backend, size_t daemon, const str
     hash_to_display(id, text);
     backend->query.events = *events;
     struct json_writer *writer = call_slot_begin(&backend->query.block, "getblock");
-    json_write_text(writer, NULL, text);
+    json_write_text(writer, nullptr, text);
     // Early releases of Dogecoin Core 1.14 accept only a boolean here, btcd only a number.
     if (backend->config.is_aux)
-        json_write_bool(writer, NULL, false);
+        json_write_bool(writer, nullptr, false);
     else
-        json_write_i64(writer, NULL, 0);
+        json_write_i64(writer, nullptr, 0);
     backend->query.block.cut_size = BLOCK_ANSWER_SIZE;
     call_slot_send(&backend->query.block, &backend->daemons[daemon],
                    backend->config.template_timeout_ms, on_block, false);

@@ -27,15 +27,15 @@ struct chain_query_question {
 // Called from a later turn of the loop. Arguments are borrowed.
 struct chain_query_events {
     void *context;
-    // id: NULL if the daemon has no such block.
+    // id: nullptr if the daemon has no such block.
     void (*answered)(void *context, const struct chain_query_question *question,
                      const struct hash256 *id);
     // The first BLOCK_PAYOUTS_SIZE_MAX bytes of the block, its header at least. If the daemon
-    // refuses to supply it, they are NULL and `error` says why.
+    // refuses to supply it, they are nullptr and `error` says why.
     void (*block_arrived)(void *context, const uint8_t *bytes, size_t size, const char *error);
 };
 
-// The current template. NULL while no daemon works, or if the template may be of another chain.
+// The current template. nullptr while no daemon works, or if the template may be of another chain.
 const struct block_template *chain_query_template(const struct backend *backend);
 // The block that the current template builds on; false without a template.
 bool chain_query_tip(const struct backend *backend, struct chain_query_tip *tip);

@@ -13,13 +13,14 @@ static bool equals(struct text_span span, const char *text)
 static struct text_span take_until(struct text_span *text, char mark)
 {
     const char *found = memchr(text->at, mark, text->size);
-    struct text_span head = {text->at, found == NULL ? text->size : (size_t)(found - text->at)};
-    size_t taken = head.size + (found != NULL);
+    struct text_span head = {text->at, found == nullptr ? text->size : (size_t)(found - text->at)};
+    size_t taken = head.size + (found != nullptr);
     *text = (struct text_span){text->at + taken, text->size - taken};
     return plain_text_trim(head);
 }
 
-// Skips *skipped values of the key in this scope, and returns the next one. at is NULL without one.
+// Skips *skipped values of the key in this scope, and returns the next one. at is nullptr without
+// one.
 static struct text_span find(struct text_span text, const char *wanted, const char *key,
                              size_t *skipped)
 {
@@ -31,12 +32,12 @@ static struct text_span find(struct text_span text, const char *wanted, const ch
             continue;
         }
         struct text_span name = take_until(&line, '='), scope = section;
-        if (section.size == 0 && memchr(name.at, '.', name.size) != NULL)
+        if (section.size == 0 && memchr(name.at, '.', name.size) != nullptr)
             scope = take_until(&name, '.');
         if (equals(name, key) && equals(scope, wanted) && (*skipped)-- == 0)
             return plain_text_trim(line);
     }
-    return (struct text_span){NULL, 0};
+    return (struct text_span){nullptr, 0};
 }
 
 struct text_span daemon_conf_item(struct text_span text, const char *network, const char *key,
@@ -44,9 +45,9 @@ struct text_span daemon_conf_item(struct text_span text, const char *network, co
 {
     struct text_span value = find(text, network, key, &i);
     // Outside a section, the port is that of the main network alone.
-    if (value.at == NULL && (strcmp(key, "rpcport") != 0 || strcmp(network, "main") == 0))
+    if (value.at == nullptr && (strcmp(key, "rpcport") != 0 || strcmp(network, "main") == 0))
         value = find(text, "", key, &i);
-    return value.at == NULL ? text_span_of("") : value;
+    return value.at == nullptr ? text_span_of("") : value;
 }
 
 struct text_span daemon_conf_value(struct text_span text, const char *network, const char *key)
@@ -71,7 +72,7 @@ static bool is_from_rpcauth(const char *text)
 {
     const char *dollar = strrchr(text, '$');
     return daemon_conf_skip_key(text, "rpcauth") != text ||
-           (dollar != NULL && strspn(dollar + 1, "0123456789abcdefABCDEF") == HASH_DIGITS);
+           (dollar != nullptr && strspn(dollar + 1, "0123456789abcdefABCDEF") == HASH_DIGITS);
 }
 
 const char *daemon_conf_login_mistake(const char *user, const char *password)
@@ -80,8 +81,8 @@ const char *daemon_conf_login_mistake(const char *user, const char *password)
         return "the rpcauth line has only a hash of the password. The user is the name before its "
                "colon, and the password is the text that rpcauth.py printed after \"Your "
                "password\"";
-    if (strcasestr(user, "rpcpassword") != NULL || strcasestr(password, "rpcuser") != NULL)
+    if (strcasestr(user, "rpcpassword") != nullptr || strcasestr(password, "rpcuser") != nullptr)
         return "enter only the value of rpcuser as the user, and only that of rpcpassword as the "
                "password";
-    return NULL;
+    return nullptr;
 }

@@ -15,7 +15,7 @@ struct text_span daemon_conf_item(struct text_span text, const char *network, co
 // What follows "KEY=" in a pasted line; `text` itself if it does not begin so.
 const char *daemon_conf_skip_key(const char *text, const char *key);
 // Names the mistake and its remedy if rejected credentials contain a wrong part of the file, such
-// as the hash of rpcauth; else NULL. Any text can be a password, so ask only after a rejection.
+// as the hash of rpcauth; else nullptr. Any text can be a password, so ask only after a rejection.
 const char *daemon_conf_login_mistake(const char *user, const char *password);
 
 #endif

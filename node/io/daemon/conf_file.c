@@ -35,7 +35,7 @@ ssize_t daemon_conf_read(const char *path, const struct chain_params *params,
         char included[PATH_MAX];
         // A relative name begins in the folder of this file, even if the file sets datadir.
         snprintf(included, sizeof(included), "%.*s%.*s",
-                 name.at[0] == '/' || slash == NULL ? 0 : (int)(slash + 1 - path), path,
+                 name.at[0] == '/' || slash == nullptr ? 0 : (int)(slash + 1 - path), path,
                  (int)name.size, name.at);
         size += (size_t)snprintf(bytes + size, sizeof(no_section), "%s", no_section);
         ssize_t added = daemon_file_read(included, bytes + size, DAEMON_CONF_SIZE_MAX - size);

@@ -12,9 +12,10 @@
 void cookie_describe_unread(const struct chain_params *params, const char *path, int reason,
                             struct error *error)
 {
-    const char *name = params == NULL ? "the full node" : params->daemon_product;
-    bool has_options = params == NULL || params->daemon_rpc_option != NULL; // devchain has flags
-    bool has_perms = params != NULL && params->daemon_has_cookie_perms;
+    const char *name = params == nullptr ? "the full node" : params->daemon_product;
+    bool has_options =
+        params == nullptr || params->daemon_rpc_option != nullptr; // devchain has flags
+    bool has_perms = params != nullptr && params->daemon_has_cookie_perms;
     error_set(error, "cannot read the cookie file \"%.120s\" (%s): ", path, strerror(reason));
     if (reason != EACCES && reason != EPERM)
         error_append(error, "correct the path or start %s%s", name,
@@ -51,7 +52,7 @@ static bool take_line(struct cookie *cookie, struct text_span text, struct error
 {
     struct text_span remainder = text, line = plain_text_trim(plain_text_line(&remainder));
     const char *colon = memchr(line.at, ':', line.size);
-    if (colon == NULL)
+    if (colon == nullptr)
         return false;
     struct text_span user = {line.at, (size_t)(colon - line.at)};
     return take(cookie, text, user, (struct text_span){colon + 1, line.size - user.size - 1},
@@ -69,7 +70,7 @@ static bool take_settings(struct cookie *cookie, struct text_span text, struct e
 static bool is_configuration(const char *path)
 {
     const char *ending = strrchr(path, '.');
-    return ending != NULL && strcmp(ending, ".conf") == 0;
+    return ending != nullptr && strcmp(ending, ".conf") == 0;
 }
 
 static void take_file(struct cookie *cookie, const char *bytes, size_t size)

@@ -30,7 +30,7 @@ struct cookie {
 // other credentials, so that a file left by a stopped daemon does not hide the right one.
 void cookie_read(struct cookie *cookie);
 // Describes why the file cannot be read (`reason`, an errno) and what works with the daemon of this
-// chain. params is NULL if the chain is not known.
+// chain. params is nullptr if the chain is not known.
 void cookie_describe_unread(const struct chain_params *params, const char *path, int reason,
                             struct error *error);
 

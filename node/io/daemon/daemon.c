@@ -28,9 +28,9 @@ bool daemon_client_init(struct daemon_client *client, const struct backend_daemo
     client->needs_conf = config->is_local;
     client->remote_advice = "";
     snprintf(client->usual_url, sizeof(client->usual_url), "%.31s", client->shown);
-    const char *password = config->password != NULL ? config->password : "";
-    bool has_cookie_file = config->cookie_file != NULL && config->cookie_file[0] != '\0';
-    bool has_user = config->user != NULL && config->user[0] != '\0';
+    const char *password = config->password != nullptr ? config->password : "";
+    bool has_cookie_file = config->cookie_file != nullptr && config->cookie_file[0] != '\0';
+    bool has_user = config->user != nullptr && config->user[0] != '\0';
     // Debian's litecoind is configured with a password and no user.
     if (has_user || (password[0] != '\0' && !has_cookie_file && client->url.user[0] == '\0')) {
         const char *user = has_user ? config->user : "";
@@ -47,7 +47,7 @@ bool daemon_client_init(struct daemon_client *client, const struct backend_daemo
             return error_set(error, "path of the full node's cookie file is too long");
         snprintf(client->cookie_file, sizeof(client->cookie_file), "%s", config->cookie_file);
     }
-    snprintf(client->data, sizeof(client->data), "%s", config->data == NULL ? "" : config->data);
+    snprintf(client->data, sizeof(client->data), "%s", config->data == nullptr ? "" : config->data);
     client->searches_cookie = config->is_local && !has_cookie_file;
     return true;
 }
@@ -56,19 +56,19 @@ void daemon_client_clear(struct daemon_client *client)
 {
     assert(LIST_EMPTY(&client->waiting));
     (void)net_lane_free(client->reader, 0); // a blocked thread uses only its own data
-    client->reader = NULL;
+    client->reader = nullptr;
     explicit_bzero(&client->url, sizeof(client->url));
 }
 
 static void describe_refused(const struct daemon_client *client, struct error *error)
 {
     const struct chain_params *params = client->params;
-    const char *with = params->daemon_rpc_option == NULL ? "" : " with ";
-    const char *option = params->daemon_rpc_option == NULL ? "" : params->daemon_rpc_option;
+    const char *with = params->daemon_rpc_option == nullptr ? "" : " with ";
+    const char *option = params->daemon_rpc_option == nullptr ? "" : params->daemon_rpc_option;
     if (!client->is_local) {
         error_set(error, "connection refused by %s: start %s%s%s, or correct the URL",
                   client->shown, params->daemon_product, with, option);
-        if (params->daemon_rpc_option != NULL) // by default it listens only on loopback
+        if (params->daemon_rpc_option != nullptr) // by default it listens only on loopback
             error_append(error, "; if it runs on another machine or in a container, set rpcbind "
                                 "and rpcallowip in its configuration");
         error_append(error, BACKEND_STOP_ADVICE);
@@ -76,7 +76,7 @@ static void describe_refused(const struct daemon_client *client, struct error *e
     }
     error_set(error, "no %s found on this machine (tried %s): ", params->daemon_product,
               client->shown);
-    if (params->daemon_site != NULL)
+    if (params->daemon_site != nullptr)
         error_append(error, "install it (%s) and ", params->daemon_site);
     error_append(error, "start it%s%s, or enter its URL (set %s)%s", with, option,
                  local_config_key(params), client->remote_advice);
@@ -96,7 +96,7 @@ static void describe_broken(const struct daemon_client *client, const struct htt
                             struct error *error)
 {
     const struct chain_params *params = client->params;
-    if (answer->is_cut_off && params->daemon_rpc_option != NULL)
+    if (answer->is_cut_off && params->daemon_rpc_option != nullptr)
         error_set(error,
                   "%s closed the connection without an answer: check that its rpcallowip includes "
                   "this machine, ",
@@ -130,7 +130,7 @@ static void describe_failure(const struct daemon_client *client, const struct ht
             break;
         }
         error_set(error, "no answer from %s: %s hangs%s; check its log", url, name,
-                  client->params->daemon_rpc_option == NULL
+                  client->params->daemon_rpc_option == nullptr
                       ? ""
                       : ", or other clients use all its rpcthreads (or rpcmaxconnections, if it "
                         "has that option)");
@@ -172,8 +172,8 @@ static const char *login_advice(const struct daemon_client *client)
     if (client->cookie_file[0] != '\0')
         return "check that the cookie file belongs to this full node";
     const char *mistake = daemon_conf_login_mistake(client->url.user, client->url.password);
-    return mistake != NULL ? mistake
-                           : "check rpcuser and rpcpassword, or configure its cookie file";
+    return mistake != nullptr ? mistake
+                              : "check rpcuser and rpcpassword, or configure its cookie file";
 }
 
 // Handles answers of the HTTP layer that contain no JSON-RPC. False if there is a body to parse.
@@ -259,7 +259,7 @@ static bool send_call(struct daemon_call *call)
     const struct http_call request = {
         .url = client->url.url,
         .party = NET_PARTY_DAEMON,
-        .user = call->has_login ? user : NULL,
+        .user = call->has_login ? user : nullptr,
         .password = password,
         .body = call->body,
         .body_size = call->body_size,
@@ -267,7 +267,7 @@ static bool send_call(struct daemon_call *call)
         .connect_timeout_ms = client->connect_timeout_ms,
         .reply_size_max = is_sifted ? SIEVE_REPLY_SIZE : call->cut_size,
         .cuts_reply = call->cut_size > 0,
-        .sift = is_sifted ? sift : NULL,
+        .sift = is_sifted ? sift : nullptr,
         .answered = on_answer,
         .context = call,
     };
@@ -275,7 +275,7 @@ static bool send_call(struct daemon_call *call)
     call->cookie = client->cookies_count;
     call->skips_keys = client->skips_keys;
     call->exchange = http_client_start(client->http, &request);
-    return call->exchange != NULL;
+    return call->exchange != nullptr;
 }
 
 static void read_cookie(void *data, struct net_call *)
@@ -325,14 +325,14 @@ static void describe_blocked(const struct daemon_client *client, struct error *e
         client->cookie_file);
 }
 
-// data: a struct cookie, or NULL if the file could not be read in time.
+// data: a struct cookie, or nullptr if the file could not be read in time.
 static void on_cookie(void *context, void *data)
 {
     struct daemon_client *client = context;
     struct cookie *cookie = data;
     struct error error = {};
     client->is_reading = false;
-    if (cookie == NULL) {
+    if (cookie == nullptr) {
         describe_blocked(client, &error);
     } else if (cookie->reads_conf) {
         if (client->needs_conf)
@@ -374,7 +374,7 @@ static void on_cookie(void *context, void *data)
 static bool wait_for_cookie(struct daemon_call *call, struct error *error)
 {
     struct daemon_client *client = call->client;
-    if (client->reader == NULL)
+    if (client->reader == nullptr)
         client->reader = net_lane_new(
             &(struct net_lane_options){.loop = http_client_loop(client->http), .load_max = 1});
     if (!client->is_reading) {
@@ -452,7 +452,7 @@ static void on_answer(void *context, const struct http_answer *answer)
     struct daemon_call *call = context;
     struct daemon_client *client = call->client;
     struct error error;
-    call->exchange = NULL;
+    call->exchange = nullptr;
     call->was_refused = answer->result == HTTP_REFUSED && client->needs_conf;
     if (call->was_refused && wait_for_cookie(call, &error))
         return;
@@ -499,14 +499,14 @@ bool daemon_call_start(struct daemon_call *call, struct daemon_client *client,
 
 bool daemon_call_is_pending(const struct daemon_call *call)
 {
-    return call->exchange != NULL || call->is_waiting;
+    return call->exchange != nullptr || call->is_waiting;
 }
 
 void daemon_call_cancel(struct daemon_call *call)
 {
     stop_waiting(call);
     http_exchange_cancel(call->exchange);
-    call->exchange = NULL;
+    call->exchange = nullptr;
 }
 
 void daemon_write_rules(const struct daemon_client *client, struct json_writer *writer)
@@ -515,12 +515,12 @@ void daemon_write_rules(const struct daemon_client *client, struct json_writer *
         return;
     json_begin_array(writer, "rules");
     // Dogecoin has no segwit, but Dogecoin Core 1.21 gives no template without this rule.
-    json_write_text(writer, NULL, "segwit");
+    json_write_text(writer, nullptr, "segwit");
     if (client->params->has_mweb)
-        json_write_text(writer, NULL, "mweb");
+        json_write_text(writer, nullptr, "mweb");
     // Without it, a daemon does not signal for BIP 54, and gives no template once that is active.
     if (client->params->bip54_period > 0)
-        json_write_text(writer, NULL, "consensuscleanup");
+        json_write_text(writer, nullptr, "consensuscleanup");
     json_end_array(writer);
 }
 
@@ -549,7 +549,7 @@ void daemon_describe_reply(const struct daemon_client *client, int status, const
     const char *name = client->params->daemon_product;
     const char *url = client->shown;
     char rule[RPC_RULE_SIZE];
-    if (reply == NULL)
+    if (reply == nullptr)
         error_set(
             error,
             "answer of %s to %s is not JSON-RPC (HTTP %d): check that this is the RPC port of "
@@ -585,12 +585,12 @@ struct json *daemon_parse_reply(const struct daemon_client *client,
 {
     const char *text = (const char *)answer->body->data;
     struct json *json = json_parse(text, answer->body->size, LIMIT_RPC_TOKENS);
-    bool is_reply = json != NULL && rpc_read_reply(json_root(json), reply);
+    bool is_reply = json != nullptr && rpc_read_reply(json_root(json), reply);
     if (is_reply && !reply->is_error)
         return json;
     if (!is_reply)
         memset(reply, 0, sizeof(*reply));
-    daemon_describe_reply(client, answer->status, method, is_reply ? reply : NULL, error);
+    daemon_describe_reply(client, answer->status, method, is_reply ? reply : nullptr, error);
     json_free(json);
-    return NULL;
+    return nullptr;
 }

@@ -25,7 +25,7 @@ struct daemon_client {
     bool searches_cookie;               // cookie_file is the last one tried; empty before the first
     unsigned cookies_count;             // number of different cookies read so far
     bool skips_keys;                    // a leading rpcuser= or rpcpassword= is not sent
-    struct net_lane *reader;            // reads the cookie file; NULL before the first read
+    struct net_lane *reader;            // reads the cookie file; nullptr before the first read
     bool is_reading;
     LIST_HEAD(, daemon_call) waiting;               // calls that wait for the cookie file
     size_t file;                                    // as in struct cookie
@@ -47,9 +47,9 @@ void daemon_client_clear(struct daemon_client *client);
 
 // Result of a call: either body or error is set.
 struct daemon_answer {
-    struct buffer *body;       // not empty; NULL on failure
+    struct buffer *body;       // not empty; nullptr on failure
     int status;                // HTTP status
-    const struct error *error; // message for the log; NULL if body is set
+    const struct error *error; // message for the log; nullptr if body is set
     bool is_unreachable;       // no connection was established
     bool has_timed_out;        // the daemon had no free thread for the call in time
     bool is_unsent;            // with has_timed_out: it was the connection that timed out
@@ -60,7 +60,7 @@ typedef void daemon_answered(void *context, const struct daemon_answer *answer);
 // State of one call. The owner zeroes it before use and cancels it before freeing it.
 struct daemon_call {
     struct daemon_client *client;
-    struct http_exchange *exchange; // NULL: nothing is being sent
+    struct http_exchange *exchange; // nullptr: nothing is being sent
     bool was_refused;               // it waits for the daemon's configuration, not for a cookie
     LIST_ENTRY(daemon_call) waiting_entry;
     bool is_waiting; // waits for the cookie file
@@ -98,11 +98,11 @@ void daemon_write_rules(const struct daemon_client *client, struct json_writer *
 // Describes an unsupported consensus rule of the daemon and what to do.
 void daemon_describe_rule(const struct daemon_client *client, const char *rule,
                           struct error *error);
-// Describes a failed reply to `method`: an error reply, or NULL if the body was not JSON-RPC.
+// Describes a failed reply to `method`: an error reply, or nullptr if the body was not JSON-RPC.
 void daemon_describe_reply(const struct daemon_client *client, int status, const char *method,
                            const struct rpc_reply *reply, struct error *error);
-// Parses a body with one reply. NULL with a message in `error` if it is an error reply or no reply
-// at all; reply->is_error distinguishes the two.
+// Parses a body with one reply. nullptr with a message in `error` if it is an error reply or no
+// reply at all; reply->is_error distinguishes the two.
 struct json *daemon_parse_reply(const struct daemon_client *client,
                                 const struct daemon_answer *answer, const char *method,
                                 struct rpc_reply *reply, struct error *error);

@@ -92,8 +92,8 @@ static void write_header_call(struct json_writer *writer, size_t i, const struct
     char text[65];
     hash_to_display(id, text);
     rpc_begin_call(writer, i, "getblockheader");
-    json_write_text(writer, NULL, text);
-    json_write_bool(writer, NULL, is_verbose);
+    json_write_text(writer, nullptr, text);
+    json_write_bool(writer, nullptr, is_verbose);
     rpc_end_call(writer);
 }
 
@@ -113,7 +113,7 @@ static void write_call(void *context, size_t i, struct json_writer *writer)
     case HEADERS_SEARCH:
     case HEADERS_HASHES:
         rpc_begin_call(writer, i, "getblockhash");
-        json_write_i64(writer, NULL, asked_height(headers, i));
+        json_write_i64(writer, nullptr, asked_height(headers, i));
         rpc_end_call(writer);
         break;
     case HEADERS_FETCH:
@@ -284,7 +284,7 @@ static void on_ended(void *context, const char *error)
 {
     struct backend *backend = context;
     struct headers_state *headers = &backend->headers;
-    if (error != NULL) {
+    if (error != nullptr) {
         retry_later(backend, error);
         return;
     }

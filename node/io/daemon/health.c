@@ -190,7 +190,8 @@ static bool has_better_tip(const struct coin_daemon *a, const struct coin_daemon
     return a->height > b->height;
 }
 
-// Returns the ready daemon with the best tip, if that tip is better than this daemon's; else NULL.
+// Returns the ready daemon with the best tip, if that tip is better than this daemon's; else
+// nullptr.
 static const struct coin_daemon *find_better(const struct coin_daemon *daemon)
 {
     const struct backend *backend = daemon->backend;
@@ -200,13 +201,13 @@ static const struct coin_daemon *find_better(const struct coin_daemon *daemon)
         if (other->state == DAEMON_READY && has_better_tip(other, best))
             best = other;
     }
-    return best == daemon ? NULL : best;
+    return best == daemon ? nullptr : best;
 }
 
 static void check_behind(struct coin_daemon *daemon, struct now now)
 {
     const struct coin_daemon *better = find_better(daemon);
-    if (better == NULL) {
+    if (better == nullptr) {
         daemon->behind_since = MONO_NEVER;
         if (daemon->is_behind) {
             daemon->is_behind = false;

@@ -121,14 +121,14 @@ struct submission;
 
 // The template in use, and the calls that renew it.
 struct templates_state {
-    struct block_template *current; // NULL: no safe work
+    struct block_template *current; // nullptr: no safe work
     size_t daemon;                  // the daemon it is from; NO_DAEMON: a replaced one
     struct mono_time asked_at;      // when it was requested
     struct mono_time confirmed_at;  // when its prev was last confirmed as the tip
     struct call_slot get;
     struct call_slot longpoll;
     struct call_slot poll;
-    struct template_job *get_job; // parses the last getblocktemplate; NULL if none runs
+    struct template_job *get_job; // parses the last getblocktemplate; nullptr if none runs
     struct mono_time late_at;     // when the pending getblocktemplate counts as slow
     int64_t took_ms;              // from the request of the last template to its arrival
     bool is_oversized; // the last template was too large to use; provisional ones leave this set
@@ -250,7 +250,7 @@ struct json_writer *call_slot_begin(struct call_slot *slot, const char *method);
 void call_slot_send(struct call_slot *slot, struct coin_daemon *daemon, int64_t timeout_ms,
                     daemon_answered *answered, bool is_template_fault);
 
-struct coin_daemon *backend_active(struct backend *backend); // NULL if none works
+struct coin_daemon *backend_active(struct backend *backend); // nullptr if none works
 
 // probe.c
 void probe_tick(struct coin_daemon *daemon, struct now now);

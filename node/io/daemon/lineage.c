@@ -4,29 +4,29 @@
 
 bool lineage_shares_start(const struct chain_params *a, const struct chain_params *b)
 {
-    return a->first_block != NULL && b->first_block != NULL &&
+    return a->first_block != nullptr && b->first_block != nullptr &&
            strcmp(a->first_block, b->first_block) == 0;
 }
 
-// The row of the coin that has forked off, which may be this chain itself; NULL: none.
+// The row of the coin that has forked off, which may be this chain itself; nullptr: none.
 static const struct chain_params *find_forked(const struct chain_params *chain)
 {
     const struct chain_params *row;
-    for (size_t i = 0; (row = chain_params_row(i)) != NULL; i++) {
-        if (lineage_shares_start(row, chain) && row->fork_blocks[0].id != NULL)
+    for (size_t i = 0; (row = chain_params_row(i)) != nullptr; i++) {
+        if (lineage_shares_start(row, chain) && row->fork_blocks[0].id != nullptr)
             return row;
     }
-    return NULL;
+    return nullptr;
 }
 
-// NULL if there is no further fork, or the daemon has not reached it.
+// nullptr if there is no further fork, or the daemon has not reached it.
 static const struct fork_block *next_fork(const struct lineage *lineage)
 {
     const struct chain_params *forked = find_forked(lineage->origin);
-    if (forked == NULL || lineage->forks_shared == FORK_BLOCKS_MAX)
-        return NULL;
+    if (forked == nullptr || lineage->forks_shared == FORK_BLOCKS_MAX)
+        return nullptr;
     const struct fork_block *fork = &forked->fork_blocks[lineage->forks_shared];
-    return fork->id != NULL && fork->height <= lineage->tip_height ? fork : NULL;
+    return fork->id != nullptr && fork->height <= lineage->tip_height ? fork : nullptr;
 }
 
 bool lineage_next(struct lineage *lineage, int64_t *height)
@@ -34,13 +34,13 @@ bool lineage_next(struct lineage *lineage, int64_t *height)
     *height = 0;
     if (lineage->step == LINEAGE_FIRST_BLOCK)
         return true;
-    if (lineage->step == LINEAGE_FORKS && next_fork(lineage) != NULL) {
+    if (lineage->step == LINEAGE_FORKS && next_fork(lineage) != nullptr) {
         *height = next_fork(lineage)->height;
         return true;
     }
     bool needs_anchor = lineage->step <= LINEAGE_ANCHOR && !hash_is_zero(&lineage->anchor) &&
                         lineage->anchor_height <= lineage->tip_height &&
-                        lineage_other_coin(lineage) == NULL;
+                        lineage_other_coin(lineage) == nullptr;
     *height = needs_anchor ? lineage->anchor_height : lineage->refused.height;
     bool may_have_refused =
         lineage->step != LINEAGE_DONE && *height > 0 && *height <= lineage->tip_height;
@@ -70,7 +70,7 @@ void lineage_take(struct lineage *lineage, struct json_value result)
     case LINEAGE_FIRST_BLOCK:
         // An unknown block passes: some daemons have a regtest of their own.
         lineage->origin = chain_params_by_first_block(text);
-        lineage->origin = lineage->origin != NULL ? lineage->origin : lineage->wanted;
+        lineage->origin = lineage->origin != nullptr ? lineage->origin : lineage->wanted;
         lineage->step = LINEAGE_FORKS;
         break;
     case LINEAGE_FORKS:
@@ -97,7 +97,7 @@ const char *lineage_other_coin(const struct lineage *lineage)
     bool has_forked = lineage->forks_shared > 0;
     if (origin == wanted || lineage_shares_start(origin, wanted)) {
         if (wanted == forked ? !lineage->has_left : !has_forked)
-            return NULL;
+            return nullptr;
     }
     if (lineage->has_left)
         return forked->fork_blocks[lineage->forks_shared].other_coin;
@@ -108,7 +108,7 @@ bool lineage_is_right(const struct lineage *lineage, const char *url, struct err
 {
     const struct chain_params *wanted = lineage->wanted;
     const char *other = lineage_other_coin(lineage);
-    if (other != NULL)
+    if (other != nullptr)
         return error_set(
             error,
             "%s is a full node of %s, not of %s: use the URL of a %s full node, or a pool "
@@ -134,7 +134,7 @@ bool lineage_is_open(const struct lineage *lineage)
     const struct chain_params *row;
     if (lineage->has_left || lineage->forks_shared > 0)
         return false;
-    for (size_t i = 0; (row = chain_params_row(i)) != NULL; i++) {
+    for (size_t i = 0; (row = chain_params_row(i)) != nullptr; i++) {
         if (row != lineage->wanted && lineage_shares_start(row, lineage->wanted))
             return true;
     }
@@ -143,13 +143,13 @@ bool lineage_is_open(const struct lineage *lineage)
 
 static bool begins_with(const char *text, const char *beginning)
 {
-    return beginning != NULL && strncmp(text, beginning, strlen(beginning)) == 0;
+    return beginning != nullptr && strncmp(text, beginning, strlen(beginning)) == 0;
 }
 
 const struct chain_params *lineage_hint(const struct chain_params *chain, const char *subversion)
 {
     const struct chain_params *row;
-    for (size_t i = 0; (row = chain_params_row(i)) != NULL; i++) {
+    for (size_t i = 0; (row = chain_params_row(i)) != nullptr; i++) {
         if (lineage_shares_start(row, chain) && (begins_with(subversion, row->daemon_subversion) ||
                                                  begins_with(subversion, row->other_subversion)))
             return row;
@@ -160,7 +160,7 @@ const struct chain_params *lineage_hint(const struct chain_params *chain, const 
 bool lineage_fits_hint(const struct chain_params *wanted, const struct chain_params *hinted,
                        const char *url, struct error *error)
 {
-    return hinted == NULL || hinted == wanted ||
+    return hinted == nullptr || hinted == wanted ||
            error_set(error,
                      "%s seems to be a full node of %s, not of %s: start %s, or enter its URL", url,
                      chain_title(hinted), chain_title(wanted), wanted->daemon_product);
@@ -168,12 +168,12 @@ bool lineage_fits_hint(const struct chain_params *wanted, const struct chain_par
 
 bool lineage_has_forks(const struct chain_params *chain)
 {
-    return find_forked(chain) != NULL;
+    return find_forked(chain) != nullptr;
 }
 
 bool lineage_has_name(const struct chain_params *chain, const char *name)
 {
-    for (const char *const *known = chain->rpc_chain_names; *known != NULL; known++) {
+    for (const char *const *known = chain->rpc_chain_names; *known != nullptr; known++) {
         if (strcmp(*known, name) == 0)
             return true;
     }

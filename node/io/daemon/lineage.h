@@ -48,7 +48,8 @@ void lineage_take(struct lineage *lineage, struct json_value result);
 
 // The following need a check that has ended.
 
-// The title of the daemon's coin if its blocks show another one than the wanted chain's; else NULL.
+// The title of the daemon's coin if its blocks show another one than the wanted chain's; else
+// nullptr.
 const char *lineage_other_coin(const struct lineage *lineage);
 // False with an error if the daemon follows another coin, lacks the anchor or has the refused
 // block.
@@ -60,7 +61,7 @@ bool lineage_is_open(const struct lineage *lineage);
 // The chain that "subversion" of getnetworkinfo suggests, among those with the same first block as
 // `chain`. An operator can change that text, so a hint never rejects a daemon whose URL was given.
 const struct chain_params *lineage_hint(const struct chain_params *chain, const char *subversion);
-// False with an error if `hinted` differs from `wanted`. hinted: NULL if unknown.
+// False with an error if `hinted` differs from `wanted`. hinted: nullptr if unknown.
 bool lineage_fits_hint(const struct chain_params *wanted, const struct chain_params *hinted,
                        const char *url, struct error *error);
 // True if both chains are known to have the same first block.

@@ -26,12 +26,12 @@ void local_coin_word(const struct chain_params *params, char word[LOCAL_WORD_SIZ
 const char *local_namesake(const struct chain_params *params)
 {
     const struct chain_params *row;
-    for (size_t i = 0; (row = chain_params_row(i)) != NULL; i++) {
+    for (size_t i = 0; (row = chain_params_row(i)) != nullptr; i++) {
         if (strcmp(row->daemon_name, params->daemon_name) == 0)
-            return strcmp(row->daemon_product, params->daemon_product) == 0 ? NULL
+            return strcmp(row->daemon_product, params->daemon_product) == 0 ? nullptr
                                                                             : row->daemon_product;
     }
-    return NULL;
+    return nullptr;
 }
 
 void local_own_cookie_path(const char *data, char *path, size_t size)
@@ -44,7 +44,7 @@ static void home_path(const struct chain_params *params, bool is_conf, char *pat
     char coin[LOCAL_WORD_SIZE];
     const char *home = getenv("HOME");
     local_coin_word(params, coin);
-    snprintf(path, size, is_conf ? "%.400s/.%s/%s.conf" : "%.400s/.%s", home == NULL ? "" : home,
+    snprintf(path, size, is_conf ? "%.400s/.%s/%s.conf" : "%.400s/.%s", home == nullptr ? "" : home,
              coin, coin);
 }
 
@@ -102,7 +102,7 @@ void local_cookie_path(const struct chain_params *params, const char *data, size
 {
     char coin[LOCAL_WORD_SIZE], folder[32] = "";
     local_coin_word(params, coin);
-    if (params->daemon_folder != NULL)
+    if (params->daemon_folder != nullptr)
         snprintf(folder, sizeof(folder), "%s/", params->daemon_folder);
     if (i == 0)
         home_cookie_path(params, folder, path, size);
@@ -118,5 +118,5 @@ void local_cookie_path(const struct chain_params *params, const char *data, size
 
 const char *local_config_key(const struct chain_params *params)
 {
-    return aux_chain_by_name(params->name) != NULL ? "aux-daemon" : "daemon";
+    return aux_chain_by_name(params->name) != nullptr ? "aux-daemon" : "daemon";
 }

@@ -28,8 +28,8 @@ void local_cookie_path(const struct chain_params *params, const char *data, size
                        size_t size);
 void local_own_cookie_path(const char *data, char *path, size_t size);
 // The name of another coin's daemon that has the same program name, and thus the same folder:
-// "Bitcoin Core" for Bitcoin Cash Node. Only earlier rows of the chain table count. NULL if there
-// is none.
+// "Bitcoin Core" for Bitcoin Cash Node. Only earlier rows of the chain table count. nullptr if
+// there is none.
 const char *local_namesake(const struct chain_params *params);
 // The key that configures a daemon of this chain instead, for messages.
 const char *local_config_key(const struct chain_params *params);

@@ -52,7 +52,7 @@ static bool send_batch(struct many *many, struct error *error)
     struct many_slot *slot = &many->slots[0];
     buffer_reset(&slot->body);
     struct json_writer writer = json_writer_init(&slot->body);
-    json_begin_array(&writer, NULL);
+    json_begin_array(&writer, nullptr);
     for (size_t i = 0; i < many->spec.count; i++)
         many->spec.write(many->spec.context, i, &writer);
     json_end_array(&writer);
@@ -104,7 +104,7 @@ static bool receive_reply(struct many *many, size_t i, const struct rpc_reply *r
     many->taken++;
     bool goes_on = many->spec.take(many->spec.context, i, reply);
     if (many->is_running && !goes_on)
-        end(many, NULL);
+        end(many, nullptr);
     return many->is_running && goes_on;
 }
 
@@ -120,8 +120,8 @@ static void receive_batch(struct many *many, struct json_value array)
         if (!receive_reply(many, (size_t)reply.id, &reply))
             return;
     }
-    end(many,
-        many->taken == many->spec.count ? NULL : "the full node's answer to a batch is incomplete");
+    end(many, many->taken == many->spec.count ? nullptr
+                                              : "the full node's answer to a batch is incomplete");
 }
 
 // Daemons without batches answer them with an error reply, an HTTP error or nothing. Any answer
@@ -130,10 +130,10 @@ static void on_batch(void *context, const struct daemon_answer *answer)
 {
     struct many_slot *slot = context;
     struct many *many = slot->many;
-    struct json *json = NULL;
-    if (answer->body != NULL)
+    struct json *json = nullptr;
+    if (answer->body != nullptr)
         json = json_parse((const char *)answer->body->data, answer->body->size, LIMIT_RPC_TOKENS);
-    if (json != NULL && json_is_array(json_root(json))) {
+    if (json != nullptr && json_is_array(json_root(json))) {
         receive_batch(many, json_root(json));
         json_free(json);
         return;
@@ -151,12 +151,12 @@ static void on_single(void *context, const struct daemon_answer *answer)
     struct many *many = slot->many;
     struct error error = {};
     struct rpc_reply reply = {};
-    if (answer->body == NULL) {
+    if (answer->body == nullptr) {
         end(many, answer->error->text);
         return;
     }
     struct json *json = daemon_parse_reply(many->spec.client, answer, "a call", &reply, &error);
-    if (json == NULL && !reply.is_error) {
+    if (json == nullptr && !reply.is_error) {
         end(many, error.text);
         return;
     }
@@ -165,7 +165,7 @@ static void on_single(void *context, const struct daemon_answer *answer)
     if (!goes_on)
         return;
     if (many->taken == many->spec.count)
-        end(many, NULL);
+        end(many, nullptr);
     else if (many->next < many->spec.count && !send_single(slot, &error))
         end(many, error.text);
 }

@@ -29,8 +29,8 @@ struct many_spec {
     // Receives the reply to call i, which may be an error reply. Returning false ends the run with
     // `ended`.
     bool (*take)(void *context, size_t i, const struct rpc_reply *reply);
-    // Called once, after the last reply (error is NULL) or at the first failure. `many` can then be
-    // used again.
+    // Called once, after the last reply (error is nullptr) or at the first failure. `many` can then
+    // be used again.
     void (*ended)(void *context, const char *error);
     void *context;
 };

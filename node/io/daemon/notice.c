@@ -33,7 +33,8 @@ static int64_t read_expiry_s(struct coin_daemon *daemon, struct json_value statu
 {
     char date[sizeof("2027-11-07")];
     int64_t now_s = wall_seconds(net_loop_now(daemon->backend->loop).wall), time_s = 0, day, end;
-    snprintf(date, sizeof(date), "%.10s", soon != NULL ? soon + strcspn(soon, "0123456789") : "");
+    snprintf(date, sizeof(date), "%.10s",
+             soon != nullptr ? soon + strcspn(soon, "0123456789") : "");
     if (daemon->client.params->daemon_expires)
         json_to_i64(json_get(status, "software_expiration_time"), &time_s);
     else if (calendar_read_days(date, &day, &end))
@@ -49,7 +50,7 @@ void notice_read(struct coin_daemon *daemon, struct json_value info)
     snprintf(whole, sizeof(whole), "%.*s", (int)raw.size, raw.at);
     bool expires = daemon->client.params->daemon_expires;
     const char *soon = strstr(whole, expires ? "expire=0" : "This software expires soon");
-    bool is_expiring = soon != NULL || strstr(whole, "This software is expired") != NULL;
+    bool is_expiring = soon != nullptr || strstr(whole, "This software is expired") != nullptr;
     daemon->expiry_s = read_expiry_s(daemon, json_get(info, "upgrade_status"), soon);
     if (expires && json_is_text(warnings) && !is_expiring)
         rpc_read_message(warnings, text);

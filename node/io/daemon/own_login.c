@@ -75,12 +75,12 @@ static void write_proxy(const char *text, struct buffer *out)
 void own_login_write_conf(const struct own_login *login, const struct chain_params *chain,
                           const char *proxy, struct buffer *out)
 {
-    if (chain->daemon_folder != NULL) // also the option that selects this test network
+    if (chain->daemon_folder != nullptr) // also the option that selects this test network
         write_format(out, "%s=1\n", chain->daemon_folder);
     write_text(out, "disablewallet=1\n");
     if (chain->daemon_prune_mib > 0)
         write_format(out, "prune=%u\n", (unsigned)chain->daemon_prune_mib);
-    if (chain->daemon_size_option != NULL)
+    if (chain->daemon_size_option != nullptr)
         write_format(out, "%s\n", chain->daemon_size_option);
     write_proxy(proxy, out);
     write_format(out, "%s\nrpcauth=%s\n", chain->daemon_rpc_option, login->rpcauth);

@@ -36,10 +36,10 @@ static void on_tip_header(void *context, const struct daemon_answer *answer)
     struct coin_daemon *daemon = context;
     struct error error;
     struct rpc_reply reply;
-    if (answer->body != NULL) {
+    if (answer->body != nullptr) {
         struct json *json =
             daemon_parse_reply(&daemon->client, answer, "getblockheader", &reply, &error);
-        if (json != NULL)
+        if (json != nullptr)
             json_to_i64(json_get(reply.result, "time"), &daemon->tip_time_s);
         json_free(json);
     }
@@ -61,8 +61,8 @@ static void ask_for_tip_time(struct coin_daemon *daemon)
     daemon->tip_time_s = 0;
     hash_to_display(&daemon->tip, id);
     struct json_writer *writer = call_slot_begin(&daemon->probe, "getblockheader");
-    json_write_text(writer, NULL, id);
-    json_write_bool(writer, NULL, true);
+    json_write_text(writer, nullptr, id);
+    json_write_bool(writer, nullptr, true);
     call_slot_send(&daemon->probe, daemon, coin_daemon_timeout_ms(daemon), on_tip_header, false);
 }
 
@@ -100,17 +100,17 @@ static void end_probe(struct coin_daemon *daemon)
 static void on_program(void *context, const struct daemon_answer *answer)
 {
     struct coin_daemon *daemon = context;
-    const struct chain_params *wanted = daemon->lineage.wanted, *hinted = NULL;
+    const struct chain_params *wanted = daemon->lineage.wanted, *hinted = nullptr;
     struct error error;
     struct rpc_reply reply;
-    struct json *json = NULL;
-    if (answer->body == NULL && answer->status != 403) {
+    struct json *json = nullptr;
+    if (answer->body == nullptr && answer->status != 403) {
         coin_daemon_unanswered(daemon, answer, false);
         return;
     }
-    if (answer->body != NULL)
+    if (answer->body != nullptr)
         json = daemon_parse_reply(&daemon->client, answer, "getnetworkinfo", &reply, &error);
-    if (json != NULL) {
+    if (json != nullptr) {
         char subversion[RPC_MESSAGE_SIZE];
         rpc_read_message(json_get(reply.result, "subversion"), subversion);
         hinted = lineage_hint(wanted, subversion);
@@ -139,7 +139,7 @@ static void continue_check(struct coin_daemon *daemon)
     struct error error;
     int64_t height;
     if (lineage_next(&daemon->lineage, &height)) {
-        json_write_i64(call_slot_begin(&daemon->probe, "getblockhash"), NULL, height);
+        json_write_i64(call_slot_begin(&daemon->probe, "getblockhash"), nullptr, height);
         call_slot_send(&daemon->probe, daemon, coin_daemon_timeout_ms(daemon), on_block_id, false);
         return;
     }
@@ -159,19 +159,19 @@ static void on_block_id(void *context, const struct daemon_answer *answer)
     struct coin_daemon *daemon = context;
     struct error error;
     struct rpc_reply reply = {.is_error = false};
-    struct json *json = NULL;
+    struct json *json = nullptr;
     bool is_needed = daemon->lineage.step >= LINEAGE_ANCHOR;
     if (coin_daemon_excuse(daemon, &daemon->probe, answer)) {
         daemon->probe_at = net_loop_now(daemon->backend->loop).mono;
         return;
     }
-    if (answer->body == NULL && (is_needed || answer->status == 0 || answer->has_timed_out)) {
+    if (answer->body == nullptr && (is_needed || answer->status == 0 || answer->has_timed_out)) {
         coin_daemon_unanswered(daemon, answer, false);
         return;
     }
-    if (answer->body != NULL)
+    if (answer->body != nullptr)
         json = daemon_parse_reply(&daemon->client, answer, "getblockhash", &reply, &error);
-    if (json == NULL && is_needed) {
+    if (json == nullptr && is_needed) {
         coin_daemon_fail(daemon, DAEMON_DOWN, error.text, false);
         return;
     }
@@ -244,14 +244,14 @@ static void on_probe(void *context, const struct daemon_answer *answer)
         daemon->probe_at = net_loop_now(daemon->backend->loop).mono;
         return;
     }
-    if (answer->body == NULL) {
+    if (answer->body == nullptr) {
         coin_daemon_unanswered(daemon, answer, false);
         return;
     }
     coin_daemon_answered(daemon, &daemon->probe);
     daemon->latency_ms = answer->duration_ms;
     struct json *json = daemon_parse_reply(&daemon->client, answer, method, &reply, &error);
-    if (json == NULL) {
+    if (json == nullptr) {
         coin_daemon_fail(daemon, DAEMON_DOWN, error.text, false);
         return;
     }

@@ -22,22 +22,22 @@ struct proposal {
 
 static const struct coin_daemon *find_source(const struct backend *backend)
 {
-    if (backend == NULL || backend->templates.current == NULL ||
+    if (backend == nullptr || backend->templates.current == nullptr ||
         backend->templates.daemon == NO_DAEMON)
-        return NULL;
+        return nullptr;
     return &backend->daemons[backend->templates.daemon];
 }
 
 const char *proposal_daemon(const struct backend *backend)
 {
     const struct coin_daemon *daemon = find_source(backend);
-    return daemon == NULL ? "" : daemon->client.shown;
+    return daemon == nullptr ? "" : daemon->client.shown;
 }
 
 bool proposal_is_welcome(const struct backend *backend)
 {
     const struct coin_daemon *daemon = find_source(backend);
-    return daemon != NULL && daemon->state == DAEMON_READY && !proposal_is_in_the_way(backend) &&
+    return daemon != nullptr && daemon->state == DAEMON_READY && !proposal_is_in_the_way(backend) &&
            !daemon_call_is_pending(&backend->templates.get.call);
 }
 
@@ -45,7 +45,7 @@ bool proposal_fail_over(struct backend *backend, const char *reason)
 {
     const struct coin_daemon *source = find_source(backend);
     bool has_other = false;
-    for (size_t i = 0; source != NULL && i < backend->config.daemons_count; i++)
+    for (size_t i = 0; source != nullptr && i < backend->config.daemons_count; i++)
         has_other |= i != source->index && backend->daemons[i].state == DAEMON_READY;
     if (!has_other)
         return false;
@@ -72,7 +72,7 @@ struct proposal *proposal_new(const struct backend *backend)
 
 void proposal_free(struct proposal *proposal)
 {
-    if (proposal == NULL)
+    if (proposal == nullptr)
         return;
     daemon_call_cancel(&proposal->call);
     http_client_free(proposal->client.http);
@@ -86,7 +86,7 @@ void proposal_write(struct proposal *proposal, const uint8_t *block, size_t size
     proposal->body = buffer_init(2 * size + CALL_SIZE_MAX);
     struct json_writer writer = json_writer_init(&proposal->body);
     rpc_begin_call(&writer, 1, "getblocktemplate");
-    json_begin_object(&writer, NULL);
+    json_begin_object(&writer, nullptr);
     json_write_text(&writer, "mode", "proposal");
     daemon_write_rules(&proposal->client, &writer);
     json_write_hex(&writer, "data", block, size);
@@ -159,7 +159,7 @@ static void on_answer(void *context, const struct daemon_answer *answer)
     struct error error;
     struct rpc_reply reply;
     proposal->daemon->proposal_until.ms = 0;
-    if (answer->body == NULL) {
+    if (answer->body == nullptr) {
         // A found block has the same size, and would not reach the daemon either.
         settle(proposal, answer->status == 413 ? PROPOSAL_REFUSED : PROPOSAL_INCONCLUSIVE,
                answer->error->text);
@@ -171,7 +171,7 @@ static void on_answer(void *context, const struct daemon_answer *answer)
     }
     struct json *json =
         daemon_parse_reply(&proposal->client, answer, "getblocktemplate", &reply, &error);
-    if (json != NULL)
+    if (json != nullptr)
         read_result(proposal, reply.result);
     else
         read_error(proposal, &reply, error.text);
@@ -192,7 +192,7 @@ void proposal_send(struct proposal *proposal, struct backend *backend)
     proposal->daemon->proposal_until =
         mono_after(net_loop_now(proposal->loop).mono, backend->config.template_timeout_ms);
     proposal->client.http = http_client_new(proposal->loop);
-    if (proposal->client.http == NULL ||
+    if (proposal->client.http == nullptr ||
         !daemon_call_start(&proposal->call, &proposal->client, &spec, &error))
         settle(proposal, PROPOSAL_INCONCLUSIVE, error.text);
 }

@@ -20,7 +20,7 @@ enum proposal_verdict {
 
 struct proposal;
 
-// The URL of the daemon whose template is in use; empty if there is none. backend may be NULL.
+// The URL of the daemon whose template is in use; empty if there is none. backend may be nullptr.
 const char *proposal_daemon(const struct backend *backend);
 // True if that daemon works, and neither a template nor a found block is under way.
 bool proposal_is_welcome(const struct backend *backend);
@@ -32,7 +32,7 @@ bool proposal_fail_over(struct backend *backend, const char *reason);
 
 // A proposal for the daemon that proposal_daemon names, which must exist.
 struct proposal *proposal_new(const struct backend *backend);
-// Cancels the call. Accepts NULL.
+// Cancels the call. Accepts nullptr.
 void proposal_free(struct proposal *proposal);
 // Encodes the call, which takes milliseconds for a large block. It may run on another thread.
 void proposal_write(struct proposal *proposal, const uint8_t *block, size_t size);

@@ -4,7 +4,7 @@
 
 void rpc_begin_call(struct json_writer *writer, uint64_t id, const char *method)
 {
-    json_begin_object(writer, NULL);
+    json_begin_object(writer, nullptr);
     json_write_text(writer, "jsonrpc", "1.0");
     json_write_u64(writer, "id", id);
     json_write_text(writer, "method", method);
@@ -43,7 +43,7 @@ static void read_error(struct json_value error, struct rpc_reply *reply)
         reply->code = 0;
     if (json_is_present(json_get(error, "message")))
         rpc_read_message(json_get(error, "message"), reply->message);
-    if (strstr(reply->message, "node software has expired") != NULL)
+    if (strstr(reply->message, "node software has expired") != nullptr)
         reply->code = RPC_KNOTS_EXPIRED;
 }
 

@@ -30,7 +30,7 @@ void stall_follow(struct stall_watch *watch, int64_t height, int64_t headers, st
 enum sync_state stall_judge(const struct backend *backend)
 {
     enum sync_state best = SYNC_NONE;
-    for (size_t i = 0; backend != NULL && i < backend->config.daemons_count; i++) {
+    for (size_t i = 0; backend != nullptr && i < backend->config.daemons_count; i++) {
         const struct stall_watch *watch = &backend->daemons[i].stall;
         struct now now = net_loop_now(backend->loop);
         enum sync_state state = mono_is_due(mono_after(watch->moved_at, STALL_MS), now)

@@ -26,7 +26,7 @@ enum sync_state { SYNC_NONE, SYNC_STALLED, SYNC_UNPROVEN, SYNC_ADVANCES };
 
 // Call it with the result of each probe.
 void stall_follow(struct stall_watch *watch, int64_t height, int64_t headers, struct mono_time now);
-// SYNC_NONE unless a daemon is syncing. Accepts NULL.
+// SYNC_NONE unless a daemon is syncing. Accepts nullptr.
 enum sync_state stall_judge(const struct backend *backend);
 
 #endif

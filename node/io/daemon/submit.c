@@ -14,8 +14,8 @@ struct word {
     const char *text;
     bool is_prefix;
     enum block_fate fate;
-    // Not NULL: the reason is temporary, so the block is submitted again; this is the text for the
-    // log.
+    // Not nullptr: the reason is temporary, so the block is submitted again; this is the text for
+    // the log.
     const char *passing;
 };
 
@@ -30,7 +30,7 @@ struct delivery {
     // No further try follows: the daemon has judged the block, or submit_for_ms has passed.
     bool is_settled;
     bool is_final; // settled by the daemon's verdict; false if the node has given up
-    const struct word *last_answer; // the last answer, if it was a temporary one; else NULL
+    const struct word *last_answer; // the last answer, if it was a temporary one; else nullptr
     struct error error;             // of the last try
 };
 
@@ -129,13 +129,13 @@ static const struct word *find_word(const struct chain_params *params, const cha
     static const char parent_unknown[] =
         "it does not have the parent block yet; check its log if this persists";
     static const struct word words[] = {
-        {"duplicate-invalid", false, BLOCK_REJECTED, NULL},
-        {"duplicate", true, BLOCK_KNOWN, NULL},
-        {"already have block", true, BLOCK_KNOWN, NULL}, // btcd
-        {"inconclusive-not-best-prevblk", false, BLOCK_STALE, NULL},
-        {"inconclusive", true, BLOCK_INCONCLUSIVE, NULL},
-        {"stale", true, BLOCK_STALE, NULL},
-        {"bad-fork-prior-finalized", false, BLOCK_STALE, NULL}, // Bitcoin Cash Node: too deep
+        {"duplicate-invalid", false, BLOCK_REJECTED, nullptr},
+        {"duplicate", true, BLOCK_KNOWN, nullptr},
+        {"already have block", true, BLOCK_KNOWN, nullptr}, // btcd
+        {"inconclusive-not-best-prevblk", false, BLOCK_STALE, nullptr},
+        {"inconclusive", true, BLOCK_INCONCLUSIVE, nullptr},
+        {"stale", true, BLOCK_STALE, nullptr},
+        {"bad-fork-prior-finalized", false, BLOCK_STALE, nullptr}, // Bitcoin Cash Node: too deep
         {"prev-blk-not-found", false, BLOCK_UNREACHABLE, parent_unknown},
         {"time-too-new", false, BLOCK_UNREACHABLE,
          "correct the clock of the full node's machine and of this one"},
@@ -148,15 +148,15 @@ static const struct word *find_word(const struct chain_params *params, const cha
         if (strncmp(reason, words[i].text, size) == 0)
             return &words[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 static void read_reason(struct delivery *delivery, const char *reason)
 {
     const struct backend *backend = delivery->submission->backend;
     const struct word *word = find_word(backend->config.params, reason);
-    if (word == NULL || word->passing == NULL) {
-        settle(delivery, word != NULL ? word->fate : BLOCK_REJECTED, reason);
+    if (word == nullptr || word->passing == nullptr) {
+        settle(delivery, word != nullptr ? word->fate : BLOCK_REJECTED, reason);
         return;
     }
     struct error error;
@@ -198,8 +198,8 @@ static void on_answer(void *context, const struct daemon_answer *answer)
     struct coin_daemon *daemon = &backend->daemons[daemon_index(delivery)];
     struct error error;
     struct rpc_reply reply;
-    delivery->last_answer = NULL;
-    if (answer->body == NULL) {
+    delivery->last_answer = nullptr;
+    if (answer->body == nullptr) {
         if (answer->is_unreachable && !daemon->is_unasked && !backend->is_left)
             coin_daemon_unanswered(daemon, answer, false);
         delivery->timeout_ms *= answer->duration_ms >= delivery->timeout_ms ? 2 : 1;
@@ -207,7 +207,7 @@ static void on_answer(void *context, const struct daemon_answer *answer)
         return;
     }
     struct json *json = daemon_parse_reply(&daemon->client, answer, "submitblock", &reply, &error);
-    if (json != NULL) {
+    if (json != nullptr) {
         read_verdict(delivery, &reply);
         json_free(json);
     } else if (reply.is_error && reply.code == RPC_DECODE_FAILED) {
@@ -268,7 +268,7 @@ static struct submission *add_submission(struct backend *backend, const struct h
     submission->body = buffer_init(2 * size + 256);
     struct json_writer writer = json_writer_init(&submission->body);
     rpc_begin_call(&writer, 1, "submitblock");
-    json_write_hex(&writer, NULL, block, size);
+    json_write_hex(&writer, nullptr, block, size);
     rpc_end_call(&writer);
     struct header header = header_decode(block);
     submission->backend = backend;
@@ -332,8 +332,8 @@ static bool tick_submission(struct submission *submission, struct now now)
         const struct word *last = delivery->last_answer;
         if (is_over) {
             daemon_call_cancel(&delivery->call);
-            settle(delivery, last == NULL ? BLOCK_UNREACHABLE : last->fate,
-                   last == NULL ? delivery->error.text : last->text);
+            settle(delivery, last == nullptr ? BLOCK_UNREACHABLE : last->fate,
+                   last == nullptr ? delivery->error.text : last->text);
         } else if (now.mono.ms >= delivery->try_at.ms && !daemon_call_is_pending(&delivery->call) &&
                    !is_queued(delivery)) {
             send_block(delivery);
@@ -345,7 +345,7 @@ static bool tick_submission(struct submission *submission, struct now now)
 void submit_tick(struct backend *backend, struct now now)
 {
     struct submission *next;
-    for (struct submission *at = LIST_FIRST(&backend->submissions); at != NULL; at = next) {
+    for (struct submission *at = LIST_FIRST(&backend->submissions); at != nullptr; at = next) {
         bool is_done = tick_submission(at, now);
         next = LIST_NEXT(at, list_entry);
         if (is_done)

@@ -50,7 +50,7 @@ void backend_refresh(struct backend *backend)
 
 bool backend_is_parsing(const struct backend *backend)
 {
-    return backend->templates.get_job != NULL;
+    return backend->templates.get_job != nullptr;
 }
 
 void templates_begin_session(struct backend *backend)
@@ -77,12 +77,12 @@ void templates_end_session(struct backend *backend)
     struct coin_daemon *daemon = backend_active(backend);
     struct mono_time free_at =
         mono_after(net_loop_now(backend->loop).mono, backend->config.longpoll_left_ms);
-    if (templates->longpoll.call.exchange != NULL && daemon->longpoll_free_at.ms < free_at.ms)
+    if (templates->longpoll.call.exchange != nullptr && daemon->longpoll_free_at.ms < free_at.ms)
         daemon->longpoll_free_at = free_at;
     daemon_call_cancel(&templates->get.call);
     daemon_call_cancel(&templates->longpoll.call);
     daemon_call_cancel(&templates->poll.call);
-    templates->get_job = NULL; // a job that still runs belongs to an old session
+    templates->get_job = nullptr; // a job that still runs belongs to an old session
 }
 
 static void log_no_longpoll(const struct coin_daemon *daemon, const char *why)
@@ -104,7 +104,7 @@ static void give_up_longpoll(struct backend *backend, const char *why)
 static bool has_open_longpoll(const struct coin_daemon *daemon)
 {
     const struct backend *backend = daemon->backend;
-    return backend->active == daemon->index && backend->templates.longpoll.call.exchange != NULL;
+    return backend->active == daemon->index && backend->templates.longpoll.call.exchange != nullptr;
 }
 
 void templates_blame_longpoll(struct coin_daemon *daemon)
@@ -197,7 +197,7 @@ static void retry_longpoll(struct backend *backend)
 static bool is_step_back(struct backend *backend, const struct block_template *fresh)
 {
     const struct templates_state *templates = &backend->templates;
-    if (templates->current == NULL || templates->is_doubted ||
+    if (templates->current == nullptr || templates->is_doubted ||
         fresh->height >= templates->current->height)
         return false;
     if (templates->daemon != NO_DAEMON &&
@@ -213,7 +213,7 @@ void templates_describe_oversized(const struct backend *backend, struct error *w
     const struct templates_state *templates = &backend->templates;
     const struct chain_params *params = backend->config.params;
     error_clear(warning);
-    if (!templates->is_oversized || templates->current == NULL || templates->daemon == NO_DAEMON)
+    if (!templates->is_oversized || templates->current == nullptr || templates->daemon == NO_DAEMON)
         return;
     error_set(warning,
               "%s at %s offers more transactions than the node can process, so blocks are "
@@ -261,7 +261,7 @@ static void apply_template(struct backend *backend, struct template_job *job)
         now, pause_ms > backend->config.refresh_ms ? pause_ms : backend->config.refresh_ms);
     if (is_step_back(backend, fresh))
         return;
-    bool is_new_block = templates->current == NULL || templates->current->is_provisional ||
+    bool is_new_block = templates->current == nullptr || templates->current->is_provisional ||
                         !hash_equal(&templates->current->prev, &fresh->prev);
     // The same prev again confirms nothing, because a daemon without network repeats its last
     // template. Only a first template of a session or an answer to getbestblockhash confirms the
@@ -291,7 +291,7 @@ static void apply_template(struct backend *backend, struct template_job *job)
 static bool is_overtaken(const struct templates_state *templates, const struct template_job *job)
 {
     const struct block_template *fresh = job->block_template;
-    if (templates->current == NULL)
+    if (templates->current == nullptr)
         return false;
     bool is_older = job->asked_at.ms <= templates->asked_at.ms ||
                     (job->is_longpoll && templates->current->is_provisional);
@@ -317,7 +317,7 @@ static void describe_job(const struct template_job *job, const struct daemon_cli
 {
     if (!job->is_reply || job->reply.is_error) {
         daemon_describe_reply(client, job->status, "getblocktemplate",
-                              job->is_reply ? &job->reply : NULL, error);
+                              job->is_reply ? &job->reply : nullptr, error);
         return;
     }
     if (job->result == TEMPLATE_RULES_UNKNOWN) {
@@ -326,7 +326,7 @@ static void describe_job(const struct template_job *job, const struct daemon_cli
     }
     error_set(
         error, "invalid block template from %s: %s (%s): check that it is an up-to-date %s on %s",
-        client->shown, template_result_text(job->result), job->field != NULL ? job->field : "-",
+        client->shown, template_result_text(job->result), job->field != nullptr ? job->field : "-",
         job->params->daemon_product, job->params->name);
 }
 
@@ -373,7 +373,7 @@ static void parse_job(void *data, struct net_call *)
     struct template_job *job = data;
     const char *text = (const char *)job->body.data;
     struct json *json = json_parse(text, job->body.size, LIMIT_RPC_TOKENS);
-    job->is_reply = json != NULL && rpc_read_reply(json_root(json), &job->reply);
+    job->is_reply = json != nullptr && rpc_read_reply(json_root(json), &job->reply);
     if (job->is_reply && !job->reply.is_error)
         job->result = block_template_parse(job->params, job->reply.result, &job->needs,
                                            &job->block_template, &job->field);
@@ -397,7 +397,7 @@ static void on_job_done(void *context, void *data)
     struct template_job *job = data;
     backend->parser_jobs--;
     if (backend->templates.get_job == job)
-        backend->templates.get_job = NULL;
+        backend->templates.get_job = nullptr;
     if (job->session == backend->templates.session && backend->active != NO_DAEMON)
         receive_job(backend, job);
     backend_wake(backend);
@@ -443,7 +443,7 @@ static void on_template(void *context, const struct daemon_answer *answer)
     struct coin_daemon *daemon = context;
     struct backend *backend = daemon->backend;
     struct mono_time now = net_loop_now(backend->loop).mono;
-    if (answer->body == NULL) {
+    if (answer->body == nullptr) {
         // A successful probe does not prove that templates work again.
         coin_daemon_unanswered(daemon, answer, !answer->is_unreachable);
         return;
@@ -466,7 +466,7 @@ static void on_longpoll(void *context, const struct daemon_answer *answer)
     struct backend *backend = daemon->backend;
     struct templates_state *templates = &backend->templates;
     struct mono_time now = net_loop_now(backend->loop).mono;
-    if (answer->body != NULL && parse(backend, &templates->longpoll, answer)) {
+    if (answer->body != nullptr && parse(backend, &templates->longpoll, answer)) {
         templates->longpoll_at = MONO_NEVER; // the next one needs the id of this answer
     } else {
         // It waited long enough, or the daemon is down: the poll shows which.
@@ -482,10 +482,10 @@ static void request_template(struct backend *backend, struct call_slot *slot)
     struct coin_daemon *daemon = backend_active(backend);
     bool is_longpoll = slot == &backend->templates.longpoll;
     struct json_writer *writer = call_slot_begin(slot, "getblocktemplate");
-    json_begin_object(writer, NULL);
+    json_begin_object(writer, nullptr);
     json_begin_array(writer, "capabilities");
-    json_write_text(writer, NULL, "coinbasevalue");
-    json_write_text(writer, NULL, "longpoll");
+    json_write_text(writer, nullptr, "coinbasevalue");
+    json_write_text(writer, nullptr, "longpoll");
     json_end_array(writer);
     daemon_write_rules(&daemon->client, writer);
     if (is_longpoll)
@@ -499,7 +499,7 @@ static void request_template(struct backend *backend, struct call_slot *slot)
 static struct mono_time unsafe_at(const struct backend *backend)
 {
     const struct templates_state *templates = &backend->templates;
-    return templates->current == NULL
+    return templates->current == nullptr
                ? MONO_NEVER
                : mono_min(mono_after(templates->confirmed_at, backend->config.unsafe_after_ms),
                           mono_after(templates->asked_at, backend->config.template_age_max_ms));
@@ -510,7 +510,7 @@ static struct mono_time unsafe_at(const struct backend *backend)
 static bool is_outdated(const struct backend *backend)
 {
     const struct templates_state *templates = &backend->templates;
-    if (templates->current == NULL || templates->daemon == NO_DAEMON ||
+    if (templates->current == nullptr || templates->daemon == NO_DAEMON ||
         backend->active != NO_DAEMON)
         return false;
     const struct coin_daemon *daemon = &backend->daemons[templates->daemon];
@@ -532,7 +532,7 @@ static void watch_safety(struct backend *backend, struct now now)
               is_confirmed ? "no template from a full node" : "tip not confirmed by a full node",
               (long long)age / 1000, error[0] != '\0' ? ": " : "", error);
     block_template_release(templates->current);
-    templates->current = NULL;
+    templates->current = nullptr;
     if (!daemon_call_is_pending(&templates->get.call))
         backend_refresh(backend);
     backend->events.work_unsafe(backend->events.context, reason.text);
@@ -556,7 +556,7 @@ void templates_tick(struct backend *backend, struct now now)
     bool wants_template = templates->wants_template || mono_is_due(templates->refresh_at, now);
     // While the daemon creates a template it answers nothing else, so the header goes first.
     if (backend->active != NO_DAEMON && wants_template && backend->headers.phase != HEADERS_BACK &&
-        !daemon_call_is_pending(&templates->get.call) && templates->get_job == NULL) {
+        !daemon_call_is_pending(&templates->get.call) && templates->get_job == nullptr) {
         templates->wants_template = false;
         templates->refresh_at = MONO_NEVER; // until the answer arrives
         templates->late_at = mono_after(now.mono, backend->config.request_timeout_ms);
@@ -610,5 +610,5 @@ void templates_clear(struct backend *backend)
     call_slot_clear(&templates->longpoll);
     call_slot_clear(&templates->poll);
     block_template_release(templates->current);
-    templates->current = NULL;
+    templates->current = nullptr;
 }

@@ -17,7 +17,7 @@ int64_t tip_poll_interval_ms(struct backend *backend)
 static void report_tip(struct backend *backend, const struct hash256 *tip)
 {
     struct templates_state *templates = &backend->templates;
-    if (backend->events.tip_changed == NULL || hash_equal(tip, &templates->reported_tip))
+    if (backend->events.tip_changed == nullptr || hash_equal(tip, &templates->reported_tip))
         return;
     templates->reported_tip = *tip;
     templates->reported_at = net_loop_now(backend->loop).mono;
@@ -28,7 +28,7 @@ bool tip_can_wait(struct backend *backend)
 {
     // Blocks of testnet4 differ in work, so a new tip can have the height of the one it replaces.
     bool is_higher = backend->config.params->bits_rule != BITS_RETARGET_TESTNET4;
-    return backend->events.tip_changed != NULL && is_higher && backend_active(backend)->can_wait;
+    return backend->events.tip_changed != nullptr && is_higher && backend_active(backend)->can_wait;
 }
 
 static bool read_waited(const struct coin_daemon *daemon, const struct daemon_answer *answer,
@@ -39,7 +39,7 @@ static bool read_waited(const struct coin_daemon *daemon, const struct daemon_an
     struct rpc_reply reply;
     struct json *json =
         daemon_parse_reply(&daemon->client, answer, "waitforblockheight", &reply, &error);
-    bool is_good = json != NULL && json_to_i64(json_get(reply.result, "height"), height) &&
+    bool is_good = json != nullptr && json_to_i64(json_get(reply.result, "height"), height) &&
                    json_to_text(json_get(reply.result, "hash"), text, sizeof(text)) &&
                    hash_from_display(tip, text);
     json_free(json);
@@ -72,10 +72,10 @@ static void on_waited(void *context, const struct daemon_answer *answer)
     struct mono_time now = net_loop_now(backend->loop).mono;
     struct hash256 tip;
     int64_t height;
-    if (answer->body == NULL && (answer->status == 0 || answer->has_timed_out)) {
+    if (answer->body == nullptr && (answer->status == 0 || answer->has_timed_out)) {
         templates->longpoll_at = mono_after(now, POLL_ALONE_MS);
         templates->poll_at = now; // shows whether the daemon is down
-    } else if (answer->body != NULL && read_waited(daemon, answer, &tip, &height)) {
+    } else if (answer->body != nullptr && read_waited(daemon, answer, &tip, &height)) {
         receive_waited(backend, &tip, height);
     } else {
         // The daemon lacks the method, or does not permit it (rpcwhitelist).
@@ -90,10 +90,10 @@ void tip_wait(struct backend *backend)
     struct templates_state *templates = &backend->templates;
     struct json_writer *writer = call_slot_begin(&templates->longpoll, "waitforblockheight");
     templates->waited_height = templates->next_height;
-    json_write_i64(writer, NULL, templates->waited_height);
+    json_write_i64(writer, nullptr, templates->waited_height);
     // The daemon does not notice that a client has gone. This time limit makes it end an abandoned
     // call.
-    json_write_i64(writer, NULL, backend->config.longpoll_left_ms);
+    json_write_i64(writer, nullptr, backend->config.longpoll_left_ms);
     call_slot_send(&templates->longpoll, backend_active(backend),
                    backend->config.longpoll_timeout_ms, on_waited, false);
 }
@@ -106,7 +106,7 @@ static void check_mismatch(struct backend *backend, struct mono_time now)
         templates->mismatch_since = now;
     // The template of this tip may be the one under way.
     if (now.ms - templates->mismatch_since.ms < backend->config.behind_after_ms ||
-        daemon_call_is_pending(&templates->get.call) || templates->get_job != NULL)
+        daemon_call_is_pending(&templates->get.call) || templates->get_job != nullptr)
         return;
     struct error error = error_make("the templates of %s do not build on its own tip: restart %s",
                                     daemon->client.shown, backend->config.params->daemon_product);
@@ -117,7 +117,7 @@ static void receive_tip(struct backend *backend, const struct hash256 *tip)
 {
     struct templates_state *templates = &backend->templates;
     struct mono_time now = net_loop_now(backend->loop).mono;
-    if (templates->current != NULL && hash_equal(tip, &templates->current->prev) &&
+    if (templates->current != nullptr && hash_equal(tip, &templates->current->prev) &&
         templates->poll.sent_at.ms > templates->confirmed_at.ms)
         templates->confirmed_at = templates->poll.sent_at;
     backend_active(backend)->tip = *tip;
@@ -146,14 +146,14 @@ static void on_poll(void *context, const struct daemon_answer *answer)
         backend->templates.wants_poll = true;
         return;
     }
-    if (answer->body == NULL) {
+    if (answer->body == nullptr) {
         coin_daemon_unanswered(daemon, answer, false);
         return;
     }
     coin_daemon_answered(daemon, &backend->templates.poll);
     daemon->latency_ms = answer->duration_ms;
     struct json *json = daemon_parse_reply(&daemon->client, answer, method, &reply, &error);
-    if (json == NULL) {
+    if (json == nullptr) {
         coin_daemon_fail(daemon, DAEMON_DOWN, error.text, false);
         return;
     }

@@ -59,7 +59,7 @@ static bool is_comparable(const struct chain_params *params, struct json_value i
     char name[RPC_MESSAGE_SIZE];
     const char *usual = params->daemon_subversion;
     rpc_read_message(json_get(info, "subversion"), name);
-    return usual == NULL || strncmp(name, usual, strlen(usual)) == 0;
+    return usual == nullptr || strncmp(name, usual, strlen(usual)) == 0;
 }
 
 // 0 if the daemon lacks the method, denies it, or is another program.
@@ -77,8 +77,8 @@ static bool has_left_bitcoin(const struct chain_params *params, struct json_valu
     char name[RPC_MESSAGE_SIZE];
     rpc_read_message(json_get(info, "subversion"), name);
     const char *release = strstr(name, "/Knots:");
-    bool is_main_chain = params->coin != NULL;
-    return is_main_chain && release != NULL && strcmp(release, first) >= 0;
+    bool is_main_chain = params->coin != nullptr;
+    return is_main_chain && release != nullptr && strcmp(release, first) >= 0;
 }
 
 static void take_relay(struct coin_daemon *daemon, struct json_value info)
@@ -124,12 +124,13 @@ static void on_version(void *context, const struct daemon_answer *answer)
     struct coin_daemon *daemon = context;
     struct error error;
     struct rpc_reply reply = {.is_error = false};
-    struct json *json = NULL;
-    if (answer->body == NULL && answer->status != 403)
+    struct json *json = nullptr;
+    if (answer->body == nullptr && answer->status != 403)
         return; // the next probe shows whether the daemon is down
-    if (answer->body != NULL)
+    if (answer->body != nullptr)
         json = daemon_parse_reply(&daemon->client, answer, method, &reply, &error);
-    struct json_value info = json != NULL ? reply.result : (struct json_value){.document = NULL};
+    struct json_value info =
+        json != nullptr ? reply.result : (struct json_value){.document = nullptr};
     take_version(daemon, read_version(daemon->client.params, info));
     daemon->has_left_bitcoin = has_left_bitcoin(daemon->client.params, info);
     if (json_is_object(info) || daemon->relay != RELAY_BLOCKS_ONLY) // an error shows no change

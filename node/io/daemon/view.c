@@ -100,7 +100,7 @@ bool backend_is_serving(const struct backend *backend)
 {
     const struct templates_state *templates = &backend->templates;
     return backend->active != NO_DAEMON && templates->has_session_prev &&
-           templates->current != NULL && templates->daemon == backend->active;
+           templates->current != nullptr && templates->daemon == backend->active;
 }
 
 bool backend_is_only_sought(const struct backend *backend)
@@ -130,7 +130,7 @@ bool backend_is_submitting(const struct backend *backend)
 void backend_get_view(struct backend *backend, struct backend_view *view)
 {
     memset(view, 0, offsetof(struct backend_view, daemons));
-    if (backend == NULL)
+    if (backend == nullptr)
         return;
     struct now now = net_loop_now(backend->loop);
     const struct templates_state *templates = &backend->templates;
@@ -145,7 +145,7 @@ void backend_get_view(struct backend *backend, struct backend_view *view)
         view->lacks_report |= view->daemons[i].relay == RELAY_UNKNOWN;
     }
     view->is_failing = backend_is_failing(backend);
-    view->has_work = templates->current != NULL;
+    view->has_work = templates->current != nullptr;
     view->template_height = view->has_work ? templates->current->height : -1;
     view->template_age_ms = view->has_work ? age_ms(templates->asked_at, now) : -1;
     view->confirmed_ms_ago = view->has_work ? age_ms(templates->confirmed_at, now) : -1;

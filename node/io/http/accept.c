@@ -18,17 +18,17 @@
 // and is resumed once whenever there is data to read.
 struct http_handshake {
     uv_poll_t poll;
-    struct http_connection *connection; // NULL after it is closed
+    struct http_connection *connection; // nullptr after it is closed
     gnutls_session_t session;
 };
 
 void http_handshake_end(struct http_connection *connection)
 {
     struct http_handshake *handshake = connection->handshake;
-    if (handshake == NULL)
+    if (handshake == nullptr)
         return;
-    connection->handshake = NULL;
-    handshake->connection = NULL;
+    connection->handshake = nullptr;
+    handshake->connection = nullptr;
     uv_close((uv_handle_t *)&handshake->poll, net_handle_free);
 }
 
@@ -38,8 +38,8 @@ static bool is_over(gnutls_session_t session)
 {
     static const char label[] = "EXPORTER-shoal";
     char secret[16];
-    return gnutls_prf_rfc5705(session, sizeof(label) - 1, label, 0, NULL, sizeof(secret), secret) ==
-           GNUTLS_E_SUCCESS;
+    return gnutls_prf_rfc5705(session, sizeof(label) - 1, label, 0, nullptr, sizeof(secret),
+                              secret) == GNUTLS_E_SUCCESS;
 }
 
 static void on_poll(uv_poll_t *poll, int, int)
@@ -49,7 +49,7 @@ static void on_poll(uv_poll_t *poll, int, int)
     http_connection_resume(handshake->connection);
     http_core_turn(handshake->connection->core);
     // The library may have closed the connection meanwhile.
-    if (handshake->connection == NULL || handshake->connection->state == HTTP_ENDED)
+    if (handshake->connection == nullptr || handshake->connection->state == HTTP_ENDED)
         return;
     if (is_over(handshake->session)) {
         http_handshake_end(handshake->connection);
@@ -75,10 +75,10 @@ static bool begin_handshake(struct http_connection *connection)
 
 static bool is_from(const struct http_connection *connection, const struct ip *host)
 {
-    return host == NULL || ip_equal(&connection->host, host);
+    return host == nullptr || ip_equal(&connection->host, host);
 }
 
-// Counts connections of this host, or of all if `host` is NULL.
+// Counts connections of this host, or of all if `host` is nullptr.
 static size_t count_open(const struct http_core *core, const struct ip *host)
 {
     size_t count = 0;
@@ -89,15 +89,16 @@ static size_t count_open(const struct http_core *core, const struct ip *host)
 }
 
 // Returns the connection that has waited longest for its client: for a request, for the rest of
-// one, or for a visitor to read an answer. NULL if there is none. In a tie, the oldest connection
-// is chosen, which is the last in the list.
+// one, or for a visitor to read an answer. nullptr if there is none. In a tie, the oldest
+// connection is chosen, which is the last in the list.
 static struct http_connection *find_silent(const struct http_core *core, const struct ip *host)
 {
-    struct http_connection *silent = NULL, *at;
+    struct http_connection *silent = nullptr, *at;
     LIST_FOREACH(at, &core->connections, list_entry) {
         bool is_waiting =
             at->state == HTTP_READING || (at->state == HTTP_SENDING && !at->is_signed_in);
-        if (is_waiting && is_from(at, host) && (silent == NULL || at->since.ms <= silent->since.ms))
+        if (is_waiting && is_from(at, host) &&
+            (silent == nullptr || at->since.ms <= silent->since.ms))
             silent = at;
     }
     return silent;
@@ -111,10 +112,10 @@ static bool make_room(const struct http_connection *connection)
     const struct ip *host = &connection->host;
     bool is_crowd =
         !connection->request.is_loopback && count_open(core, host) >= CONNECTIONS_PER_ADDRESS;
-    if (!is_crowd && count_open(core, NULL) < HTTP_CONNECTIONS_MAX)
+    if (!is_crowd && count_open(core, nullptr) < HTTP_CONNECTIONS_MAX)
         return true;
-    struct http_connection *silent = find_silent(core, is_crowd ? host : NULL);
-    if (silent == NULL)
+    struct http_connection *silent = find_silent(core, is_crowd ? host : nullptr);
+    if (silent == nullptr)
         return false;
     http_connection_drop(silent);
     // libuv 1.44 accepts all waiting connections at once. The library must free the closed ones in
@@ -183,8 +184,8 @@ void http_connection_accept(void *context, struct net_connection *socket)
     bool is_accepted = descriptor >= 0 && MHD_add_connection(core->library, descriptor,
                                                              (const struct sockaddr *)&address,
                                                              sizeof(address)) == MHD_YES;
-    free(core->accepted); // NULL if the library has accepted it
-    core->accepted = NULL;
-    if (is_accepted && core->identity != NULL && !begin_handshake(connection))
+    free(core->accepted); // nullptr if the library has accepted it
+    core->accepted = nullptr;
+    if (is_accepted && core->identity != nullptr && !begin_handshake(connection))
         http_connection_drop(connection);
 }

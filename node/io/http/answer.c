@@ -29,7 +29,7 @@ static void write_problem_page(struct http_reply *reply, const char *path, const
 
 static void add(struct MHD_Response *response, const char *name, const char *value)
 {
-    if (value != NULL && value[0] != '\0')
+    if (value != nullptr && value[0] != '\0')
         MHD_add_response_header(response, name, value);
 }
 
@@ -65,7 +65,7 @@ static void add_policy(const struct http_server_options *options, const struct h
     assert(!policy.failed);
     add(response, "content-security-policy", text);
     // X-Frame-Options cannot allow a particular site; browsers that know frame-ancestors ignore it.
-    add(response, "x-frame-options", options->origins_count == 0 ? "DENY" : NULL);
+    add(response, "x-frame-options", options->origins_count == 0 ? "DENY" : nullptr);
 }
 
 static void add_fields(const struct http_connection *connection, const struct http_reply *reply,
@@ -78,17 +78,17 @@ static void add_fields(const struct http_connection *connection, const struct ht
         snprintf(notes, sizeof(notes), "%zu", reply->notes_count);
     add(response, "content-type", reply->content_type);
     add(response, "cache-control", reply->cache_control);
-    add(response, "etag", reply->has_etag ? reply->body->etag : NULL);
-    add(response, "content-encoding", reply->is_gzip && reply->status == 200 ? "gzip" : NULL);
-    add(response, "vary", reply->is_gzip || reply->varies ? "accept-encoding" : NULL);
+    add(response, "etag", reply->has_etag ? reply->body->etag : nullptr);
+    add(response, "content-encoding", reply->is_gzip && reply->status == 200 ? "gzip" : nullptr);
+    add(response, "vary", reply->is_gzip || reply->varies ? "accept-encoding" : nullptr);
     add(response, "set-cookie", reply->set_cookie);
     add(response, "allow", reply->allow);
     add(response, "content-disposition", reply->attachment);
-    add(response, "x-accel-buffering", reply->has_parts ? "no" : NULL);
+    add(response, "x-accel-buffering", reply->has_parts ? "no" : nullptr);
     add(response, "location", reply->location);
-    add(response, "www-authenticate", reply->status == 401 ? reply->challenge : NULL);
-    add(response, "upgrade", reply->status == 426 ? "websocket" : NULL);
-    add(response, "sec-websocket-version", reply->status == 426 ? "13" : NULL);
+    add(response, "www-authenticate", reply->status == 401 ? reply->challenge : nullptr);
+    add(response, "upgrade", reply->status == 426 ? "websocket" : nullptr);
+    add(response, "sec-websocket-version", reply->status == 426 ? "13" : nullptr);
     add(response, "retry-after", seconds);
     add(response, "shoal-notes", notes);
     add(response, "shoal-version", reply->version);
@@ -109,7 +109,7 @@ bool http_answer(struct http_connection *connection, struct http_reply *reply)
     http_gzip_reply(&connection->request, reply);
     const char *known = connection->request.fields[HTTP_IF_NONE_MATCH];
     if (reply->has_etag && reply->status == 200 && http_request_is_reading(&connection->request) &&
-        (strcmp(known, "*") == 0 || strstr(known, reply->body->etag) != NULL))
+        (strcmp(known, "*") == 0 || strstr(known, reply->body->etag) != nullptr))
         reply->status = 304;
     // The library closes the connection if this takes too long
     http_connection_wait(connection, HTTP_SENDING, 0);
@@ -119,11 +119,11 @@ bool http_answer(struct http_connection *connection, struct http_reply *reply)
         reply->has_parts || body->size > HTTP_PIECE_SIZE
             ? http_parts_begin(connection, http_body_ref(body), !reply->has_parts)
             : MHD_create_response_from_buffer(body->size, body->data, MHD_RESPMEM_MUST_COPY);
-    if (response != NULL)
+    if (response != nullptr)
         add_fields(connection, reply, response);
     http_body_unref(body);
-    reply->body = NULL;
-    if (response == NULL)
+    reply->body = nullptr;
+    if (response == nullptr)
         return false;
     bool is_queued =
         connection->state == HTTP_SENDING &&
@@ -141,7 +141,7 @@ bool http_answer_problem(struct http_connection *connection, int status, const c
     if (http_list_has(connection->request.fields[HTTP_ACCEPT], "text/html"))
         write_problem_page(&reply, connection->request.path, detail);
     else
-        http_reply_fail(&reply, status, NULL, detail);
+        http_reply_fail(&reply, status, nullptr, detail);
     http_reply_finish(&reply);
     return http_answer(connection, &reply);
 }

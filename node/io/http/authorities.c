@@ -28,7 +28,7 @@ struct authorities {
     struct net_lane *lane;
     void (*ready)(void *context);
     void *context;
-    X509_STORE *store; // NULL: not read yet, or libcurl reads them itself
+    X509_STORE *store; // nullptr: not read yet, or libcurl reads them itself
     struct mono_time due;
     bool is_reading;
     const char *unreadable; // as load_own returns it
@@ -36,20 +36,20 @@ struct authorities {
 
 // Owned by the thread.
 struct authorities_read {
-    const char *path; // constant text; NULL if libcurl does not use OpenSSL
+    const char *path; // constant text; nullptr if libcurl does not use OpenSSL
     X509_STORE *store;
     const char *unreadable;
 };
 
 void authorities_outlast_exit(void)
 {
-    (void)OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL);
+    (void)OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, nullptr);
 }
 
 static bool has_openssl(void)
 {
     const char *library = curl_version_info(CURLVERSION_NOW)->ssl_version;
-    return library != NULL && strncmp(library, "OpenSSL/", 8) == 0;
+    return library != nullptr && strncmp(library, "OpenSSL/", 8) == 0;
 }
 
 // Reads PEM or DER. False if the file has no certificate.
@@ -57,8 +57,8 @@ static bool load_file(X509_STORE *store, const char *path)
 {
     X509_LOOKUP *lookup = X509_STORE_add_lookup(store, X509_LOOKUP_file());
     bool is_loaded =
-        lookup != NULL && (X509_LOOKUP_load_file(lookup, path, X509_FILETYPE_PEM) > 0 ||
-                           X509_LOOKUP_load_file(lookup, path, X509_FILETYPE_ASN1) > 0);
+        lookup != nullptr && (X509_LOOKUP_load_file(lookup, path, X509_FILETYPE_PEM) > 0 ||
+                              X509_LOOKUP_load_file(lookup, path, X509_FILETYPE_ASN1) > 0);
     ERR_clear_error(); // libcurl would take these errors for its own
     return is_loaded;
 }
@@ -70,9 +70,9 @@ static bool load_folder(X509_STORE *store, const char *name, size_t name_size)
     bool is_loaded = false;
     snprintf(path, sizeof(path), "%.*s", (int)name_size, name);
     DIR *folder = opendir(path);
-    if (folder == NULL)
+    if (folder == nullptr)
         return false;
-    for (const struct dirent *entry; (entry = readdir(folder)) != NULL;) {
+    for (const struct dirent *entry; (entry = readdir(folder)) != nullptr;) {
         struct stat status;
         int size = snprintf(path, sizeof(path), "%.*s/%s", (int)name_size, name, entry->d_name);
         if (size < (int)sizeof(path) && stat(path, &status) == 0 && S_ISREG(status.st_mode))
@@ -82,26 +82,26 @@ static bool load_folder(X509_STORE *store, const char *name, size_t name_size)
     return is_loaded;
 }
 
-// Adds the operator's certificates. Returns the name of a variable that leads to none, or NULL.
+// Adds the operator's certificates. Returns the name of a variable that leads to none, or nullptr.
 static const char *load_own(X509_STORE *store)
 {
     const char *file = getenv(OWN_FILE), *folders = getenv(OWN_FOLDERS);
-    bool has_folder = folders == NULL || folders[0] == '\0';
-    while (folders != NULL && folders[0] != '\0') {
+    bool has_folder = folders == nullptr || folders[0] == '\0';
+    while (folders != nullptr && folders[0] != '\0') {
         size_t size = strcspn(folders, ":");
         has_folder = load_folder(store, folders, size) || has_folder;
         folders += size + (folders[size] == ':');
     }
-    if (file != NULL && file[0] != '\0' && !load_file(store, file))
+    if (file != nullptr && file[0] != '\0' && !load_file(store, file))
         return OWN_FILE;
-    return has_folder ? NULL : OWN_FOLDERS;
+    return has_folder ? nullptr : OWN_FOLDERS;
 }
 
 static void run(void *data, struct net_call *)
 {
     struct authorities_read *reading = data;
     reading->store = X509_STORE_new();
-    if (reading->store == NULL)
+    if (reading->store == nullptr)
         return;
     char path[PATH_MAX];
     bundle_choose(reading->path, BUNDLED, path, sizeof(path));
@@ -114,7 +114,7 @@ static void run(void *data, struct net_call *)
     if (count > 0 && X509_STORE_set_flags(reading->store, FLAGS) == 1)
         return;
     X509_STORE_free(reading->store);
-    reading->store = NULL;
+    reading->store = nullptr;
 }
 
 static void free_reading(void *data)
@@ -129,13 +129,13 @@ static void done(void *context, void *data)
     struct authorities_read *reading = data;
     authorities->is_reading = false;
     authorities->due = mono_after(net_loop_now(authorities->loop).mono, LIFE_MS);
-    if (reading != NULL)
+    if (reading != nullptr)
         authorities->unreadable = reading->unreadable;
-    if (reading != NULL && reading->store != NULL) {
+    if (reading != nullptr && reading->store != nullptr) {
         X509_STORE_free(authorities->store);
         authorities->store = reading->store;
     }
-    if (authorities->store == NULL) // libcurl would try to read them on the loop
+    if (authorities->store == nullptr) // libcurl would try to read them on the loop
         authorities->store = X509_STORE_new();
     free(reading);
     authorities->ready(authorities->context);
@@ -152,7 +152,7 @@ struct authorities *authorities_new(struct net_loop *loop, void (*ready)(void *c
 
 void authorities_free(struct authorities *authorities)
 {
-    if (authorities == NULL)
+    if (authorities == nullptr)
         return;
     (void)net_lane_free(authorities->lane, 0);
     X509_STORE_free(authorities->store);
@@ -173,7 +173,7 @@ bool authorities_are_ready(struct authorities *authorities)
                                   .context = authorities,
                                   .data = reading,
                                   .limit_ms = WAIT_MS};
-    authorities->is_reading = reading->path != NULL && net_lane_submit(authorities->lane, &task);
+    authorities->is_reading = reading->path != nullptr && net_lane_submit(authorities->lane, &task);
     if (!authorities->is_reading)
         free(reading);
     return !authorities->is_reading;
@@ -192,14 +192,14 @@ static CURLcode on_tls(CURL *, void *context, void *authorities)
 
 void authorities_use(struct authorities *authorities, void *easy)
 {
-    if (authorities->store == NULL)
+    if (authorities->store == nullptr)
         return;
     curl_easy_setopt(easy, CURLOPT_SSL_CTX_FUNCTION, on_tls);
     curl_easy_setopt(easy, CURLOPT_SSL_CTX_DATA, authorities);
     // libcurl before 8.3 would keep the first store for later connections, in place of a newer one.
     curl_easy_setopt(easy, CURLOPT_CA_CACHE_TIMEOUT, 0L);
-    curl_easy_setopt(easy, CURLOPT_CAINFO, NULL);
-    curl_easy_setopt(easy, CURLOPT_CAPATH, NULL);
+    curl_easy_setopt(easy, CURLOPT_CAINFO, nullptr);
+    curl_easy_setopt(easy, CURLOPT_CAPATH, nullptr);
 }
 
 static CURLcode on_thread_tls(CURL *, void *context, void *)
@@ -214,19 +214,19 @@ void authorities_use_on_thread(void *easy)
         return;
     curl_easy_setopt(easy, CURLOPT_SSL_CTX_FUNCTION, on_thread_tls);
     const char *system = curl_version_info(CURLVERSION_NOW)->cainfo;
-    if (system == NULL)
+    if (system == nullptr)
         return;
     char path[PATH_MAX];
     bundle_choose(system, BUNDLED, path, sizeof(path));
     // A system may have only the operator's certificates, and libcurl fails on a file that it
     // cannot read.
-    curl_easy_setopt(easy, CURLOPT_CAINFO, access(path, R_OK) == 0 ? path : NULL);
+    curl_easy_setopt(easy, CURLOPT_CAINFO, access(path, R_OK) == 0 ? path : nullptr);
 }
 
 static const char *find_unreadable(void)
 {
     X509_STORE *store = X509_STORE_new();
-    const char *variable = store != NULL ? load_own(store) : NULL;
+    const char *variable = store != nullptr ? load_own(store) : nullptr;
     X509_STORE_free(store);
     return variable;
 }
@@ -234,7 +234,7 @@ static const char *find_unreadable(void)
 void authorities_advise(const struct authorities *authorities, void *easy, char *text,
                         size_t capacity)
 {
-    const char *variable = authorities != NULL ? authorities->unreadable : find_unreadable();
+    const char *variable = authorities != nullptr ? authorities->unreadable : find_unreadable();
     size_t size = strlen(text);
     char *end = text + size;
     long code = X509_V_OK;
@@ -244,7 +244,7 @@ void authorities_advise(const struct authorities *authorities, void *easy, char 
         snprintf(end, capacity - size, "; use a host name or address that the certificate names");
     else if (code == X509_V_ERR_CERT_HAS_EXPIRED || code == X509_V_ERR_CERT_NOT_YET_VALID)
         snprintf(end, capacity - size, "; check the clock, or have the certificate renewed");
-    else if (variable != NULL)
+    else if (variable != nullptr)
         snprintf(end, capacity - size, "; cannot read a certificate from %s=%s", variable,
                  getenv(variable));
     else

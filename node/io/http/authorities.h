@@ -13,7 +13,7 @@ struct authorities;
 
 struct authorities *authorities_new(struct net_loop *loop, void (*ready)(void *context),
                                     void *context);
-void authorities_free(struct authorities *authorities); // accepts NULL
+void authorities_free(struct authorities *authorities); // accepts nullptr
 // False while the certificates are being read: `ready` is called within five seconds.
 bool authorities_are_ready(struct authorities *authorities);
 // Reloads the certificates before the next connection, because one was refused.
@@ -24,7 +24,7 @@ void authorities_use(struct authorities *authorities, void *easy);
 // there.
 void authorities_use_on_thread(void *easy);
 // Appends the remedy to libcurl's text for a certificate that the request `easy` has refused.
-// `authorities` is NULL after authorities_use_on_thread; the call then reads the disk.
+// `authorities` is nullptr after authorities_use_on_thread; the call then reads the disk.
 void authorities_advise(const struct authorities *authorities, void *easy, char *text,
                         size_t capacity);
 // Call it before any use of OpenSSL, which then frees nothing when the process exits. The node does

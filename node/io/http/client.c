@@ -103,7 +103,7 @@ static void free_exchange(struct http_exchange *exchange)
 }
 
 // libcurl reports a socket that it cannot open as a refused connection or an unknown name. A lookup
-// needs a pair of sockets. NULL if nothing is lacking.
+// needs a pair of sockets. nullptr if nothing is lacking.
 static const char *find_shortage(void)
 {
     int pair[2];
@@ -111,7 +111,7 @@ static const char *find_shortage(void)
         return shortage_text(errno);
     close(pair[0]);
     close(pair[1]);
-    return NULL;
+    return nullptr;
 }
 
 static void finish(struct http_exchange *exchange, CURLcode code)
@@ -126,8 +126,8 @@ static void finish(struct http_exchange *exchange, CURLcode code)
     curl_easy_getinfo(exchange->easy, CURLINFO_RETRY_AFTER, &retry_after_s);
     curl_easy_getinfo(exchange->easy, CURLINFO_REQUEST_SIZE, &sent_size);
     answer.is_unsent = sent_size == 0;
-    const char *shortage = code != CURLE_OK && answer.is_unsent ? find_shortage() : NULL;
-    if (shortage != NULL) {
+    const char *shortage = code != CURLE_OK && answer.is_unsent ? find_shortage() : nullptr;
+    if (shortage != nullptr) {
         answer.result = HTTP_FAILED;
         snprintf(exchange->detail, sizeof(exchange->detail), "%s", shortage);
     }
@@ -158,10 +158,10 @@ static void act(struct http_client *client, curl_socket_t descriptor, int flags)
     curl_multi_socket_action(client->multi, descriptor, flags, &running);
     // Read the messages one at a time: an `answered` callback may start or cancel other exchanges.
     int left = 0;
-    CURLMsg *message = NULL;
-    while ((message = curl_multi_info_read(client->multi, &left)) != NULL) {
+    CURLMsg *message = nullptr;
+    while ((message = curl_multi_info_read(client->multi, &left)) != nullptr) {
         if (message->msg == CURLMSG_DONE) {
-            struct http_exchange *exchange = NULL;
+            struct http_exchange *exchange = nullptr;
             curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &exchange);
             finish(exchange, message->data.result);
         }
@@ -185,7 +185,7 @@ static struct watched_socket *watch(struct http_client *client, curl_socket_t de
     watched->descriptor = descriptor;
     if (uv_poll_init_socket(&client->loop->uv, &watched->poll, descriptor) != 0) {
         free(watched);
-        return NULL;
+        return nullptr;
     }
     watched->poll.data = watched;
     curl_multi_assign(client->multi, descriptor, watched);
@@ -196,16 +196,16 @@ static int on_socket(CURL *, curl_socket_t descriptor, int what, void *client, v
 {
     struct watched_socket *watched = assigned;
     if (what == CURL_POLL_REMOVE) {
-        if (watched != NULL) {
+        if (watched != nullptr) {
             uv_poll_stop(&watched->poll);
             uv_close((uv_handle_t *)&watched->poll, net_handle_free);
-            curl_multi_assign(((struct http_client *)client)->multi, descriptor, NULL);
+            curl_multi_assign(((struct http_client *)client)->multi, descriptor, nullptr);
         }
         return 0;
     }
-    if (watched == NULL)
+    if (watched == nullptr)
         watched = watch(client, descriptor);
-    if (watched == NULL)
+    if (watched == nullptr)
         return -1;
     int events =
         (what != CURL_POLL_OUT ? UV_READABLE : 0) | (what != CURL_POLL_IN ? UV_WRITABLE : 0);
@@ -243,7 +243,7 @@ static bool begin(struct http_exchange *exchange)
 static struct http_exchange *find_waiting(const struct http_client *client)
 {
     struct http_exchange *exchange = LIST_FIRST(&client->exchanges);
-    while (exchange != NULL && !exchange->is_waiting)
+    while (exchange != nullptr && !exchange->is_waiting)
         exchange = LIST_NEXT(exchange, list_entry);
     return exchange;
 }
@@ -252,7 +252,7 @@ static struct http_exchange *find_waiting(const struct http_client *client)
 static void on_authorities_ready(void *context)
 {
     struct http_exchange *exchange;
-    while ((exchange = find_waiting(context)) != NULL) {
+    while ((exchange = find_waiting(context)) != nullptr) {
         if (!begin(exchange))
             finish(exchange, CURLE_OUT_OF_MEMORY);
     }
@@ -263,15 +263,15 @@ struct http_client *http_client_new(struct net_loop *loop)
     struct http_client *client = memory_new(1, sizeof(*client));
     if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) {
         free(client);
-        return NULL;
+        return nullptr;
     }
     client->loop = loop;
     client->multi = curl_multi_init();
     client->timer = net_timer_new(loop, on_timer, client);
     client->authorities = authorities_new(loop, on_authorities_ready, client);
-    if (client->multi == NULL) {
+    if (client->multi == nullptr) {
         http_client_free(client);
-        return NULL;
+        return nullptr;
     }
     curl_multi_setopt(client->multi, CURLMOPT_SOCKETFUNCTION, on_socket);
     curl_multi_setopt(client->multi, CURLMOPT_SOCKETDATA, client);
@@ -290,7 +290,7 @@ struct net_loop *http_client_loop(const struct http_client *client)
 
 void http_client_free(struct http_client *client)
 {
-    if (client == NULL)
+    if (client == nullptr)
         return;
     while (!LIST_EMPTY(&client->exchanges))
         http_exchange_cancel(LIST_FIRST(&client->exchanges));
@@ -306,7 +306,7 @@ static size_t on_body(char *data, size_t, size_t size, void *context)
 {
     struct http_exchange *exchange = context;
     size_t room = exchange->body.size_max - exchange->body.size;
-    if (exchange->sift != NULL)
+    if (exchange->sift != nullptr)
         exchange->sift(exchange->context, data, size, &exchange->body);
     else
         write_bytes(&exchange->body, data, exchange->cuts_reply && size > room ? room : size);
@@ -325,11 +325,12 @@ static size_t on_header(char *, size_t, size_t size, void *context)
 static bool set_headers(struct http_exchange *exchange, const struct http_call *request)
 {
     char line[160];
-    const char *type = request->content_type != NULL ? request->content_type : "application/json";
+    const char *type =
+        request->content_type != nullptr ? request->content_type : "application/json";
     snprintf(line, sizeof(line), "Content-Type: %s", type);
-    exchange->headers = curl_slist_append(NULL, "Expect:"); // no round trip before a large body
+    exchange->headers = curl_slist_append(nullptr, "Expect:"); // no round trip before a large body
     struct curl_slist *all = curl_slist_append(exchange->headers, line);
-    if (exchange->headers == NULL || all == NULL)
+    if (exchange->headers == nullptr || all == nullptr)
         return false;
     return curl_easy_setopt(exchange->easy, CURLOPT_HTTPHEADER, all) == CURLE_OK;
 }
@@ -337,7 +338,7 @@ static bool set_headers(struct http_exchange *exchange, const struct http_call *
 static bool set_body(struct http_exchange *exchange, const struct http_call *request)
 {
     CURL *easy = exchange->easy;
-    if (request->body == NULL)
+    if (request->body == nullptr)
         return true;
     return curl_easy_setopt(easy, CURLOPT_POST, 1L) == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)request->body_size) ==
@@ -350,7 +351,7 @@ static bool set_body(struct http_exchange *exchange, const struct http_call *req
 
 static bool is_unlimited(const struct http_call *request)
 {
-    return request->cuts_reply || request->sift != NULL;
+    return request->cuts_reply || request->sift != nullptr;
 }
 
 static bool set_bounds(struct http_exchange *exchange, const struct http_call *request)
@@ -399,11 +400,11 @@ static bool set_all(struct http_exchange *exchange, const struct http_call *requ
     curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
     curl_easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
     curl_easy_setopt(easy, CURLOPT_SOCKOPTFUNCTION, on_socket_made);
-    const char *password = request->password != NULL ? request->password : "";
+    const char *password = request->password != nullptr ? request->password : "";
     return curl_easy_setopt(easy, CURLOPT_URL, url.url) == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_USERAGENT, request->user_agent) == CURLE_OK &&
            set_bounds(exchange, request) &&
-           (request->user == NULL ||
+           (request->user == nullptr ||
             (curl_easy_setopt(easy, CURLOPT_HTTPAUTH, CURLAUTH_BASIC) == CURLE_OK &&
              curl_easy_setopt(easy, CURLOPT_USERNAME, request->user) == CURLE_OK &&
              curl_easy_setopt(easy, CURLOPT_PASSWORD, password) == CURLE_OK)) &&
@@ -418,12 +419,12 @@ struct http_exchange *http_client_start(struct http_client *client, const struct
     exchange->context = request->context;
     exchange->started_ms = net_loop_now(client->loop).mono.ms;
     exchange->easy = curl_easy_init();
-    bool is_set = exchange->easy != NULL && set_all(exchange, request);
+    bool is_set = exchange->easy != nullptr && set_all(exchange, request);
     exchange->is_waiting = is_set && url_has_scheme(request->url, "https") &&
                            !authorities_are_ready(client->authorities);
     if (!is_set || (!exchange->is_waiting && !begin(exchange))) {
         free_exchange(exchange);
-        return NULL;
+        return nullptr;
     }
     LIST_INSERT_HEAD(&client->exchanges, exchange, list_entry);
     return exchange;
@@ -431,7 +432,7 @@ struct http_exchange *http_client_start(struct http_client *client, const struct
 
 void http_exchange_cancel(struct http_exchange *exchange)
 {
-    if (exchange == NULL)
+    if (exchange == nullptr)
         return;
     curl_multi_remove_handle(exchange->client->multi, exchange->easy);
     LIST_REMOVE(exchange, list_entry);

@@ -44,17 +44,17 @@ typedef void http_answered(void *context, const struct http_answer *answer);
 struct http_call {
     const char *url;      // without user and password
     enum net_party party; // decides whether the loop's proxy is used
-    const char *user;     // NULL = no authentication
+    const char *user;     // nullptr = no authentication
     const char *password;
-    const char *user_agent; // NULL = none
-    const void *body;       // NULL = GET, else POST; borrowed until answered or cancelled
+    const char *user_agent; // nullptr = none
+    const void *body;       // nullptr = GET, else POST; borrowed until answered or cancelled
     size_t body_size;
-    const char *content_type;   // NULL = application/json
+    const char *content_type;   // nullptr = application/json
     int64_t timeout_ms;         // for the whole request
     int64_t connect_timeout_ms; // for resolving and connecting
     size_t reply_size_max;      // 0 = LIMIT_RPC_REPLY_SIZE
     bool cuts_reply;            // a longer body is cut at that size, and is no failure
-    // Not NULL: gets each part of the reply, and appends the needed bytes to `body`. The size
+    // Not nullptr: gets each part of the reply, and appends the needed bytes to `body`. The size
     // limit then applies to `body`.
     void (*sift)(void *context, const char *data, size_t size, struct buffer *body);
     http_answered *answered;
@@ -66,7 +66,7 @@ struct net_loop *http_client_loop(const struct http_client *client);
 // Cancels all requests.
 void http_client_free(struct http_client *client);
 // Copies the request but not its body. Calls `answered` exactly once, in a later turn of the loop,
-// unless cancelled. NULL if the URL is not http or https, or if libcurl cannot start.
+// unless cancelled. nullptr if the URL is not http or https, or if libcurl cannot start.
 struct http_exchange *http_client_start(struct http_client *client,
                                         const struct http_call *request);
 // Ends the request without calling `answered`. Must not be called from inside `answered`.

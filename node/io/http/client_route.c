@@ -34,7 +34,7 @@ void client_route_find(struct net_loop *loop, enum net_party party, const char *
     if (!net_proxy_is_set(loop))
         return;
     const struct net_proxy *proxy = net_proxy_find(loop, party, host);
-    if (proxy == NULL) {
+    if (proxy == nullptr) {
         route->way = party == NET_PARTY_DAEMON ? CLIENT_WAY_DIRECT : CLIENT_WAY_PRIVATE;
         return;
     }
@@ -83,7 +83,7 @@ int64_t client_route_limit_ms(const struct client_route *route, int64_t direct_m
     return direct_ms + (route->way == CLIENT_WAY_PROXY && direct_ms > 0 ? NET_PROXY_EXTRA_MS : 0);
 }
 
-// NULL unless the proxy has refused the target.
+// nullptr unless the proxy has refused the target.
 static const char *refusal_text(long code)
 {
     static const CURLproxycode by_reply[] = {
@@ -101,7 +101,7 @@ static const char *refusal_text(long code)
         if ((long)by_reply[i] == code)
             return socks_reply_text((uint8_t)i);
     }
-    return NULL;
+    return nullptr;
 }
 
 static const char *failure_text(int result, long code)
@@ -134,7 +134,7 @@ bool client_route_explain(const struct client_route *route, void *easy, int resu
          result != CURLE_COULDNT_RESOLVE_PROXY))
         return false;
     curl_easy_getinfo(easy, CURLINFO_PROXY_ERROR, &code);
-    if (refusal_text(code) != NULL)
+    if (refusal_text(code) != nullptr)
         snprintf(detail, detail_size, NET_PROXY_UNREACHED, refusal_text(code));
     else
         snprintf(detail, detail_size, NET_PROXY_UNUSABLE, route->proxy_name,

@@ -26,8 +26,8 @@ struct client_stream {
     struct net_loop *loop;
     struct client_stream_events events;
     void *context;
-    struct net_lane *lane;    // NULL after connecting
-    struct stream_dial *dial; // NULL while connecting
+    struct net_lane *lane;    // nullptr after connecting
+    struct stream_dial *dial; // nullptr while connecting
     uv_poll_t poll;
     curl_socket_t descriptor;
     bool is_polling;
@@ -40,7 +40,7 @@ struct client_stream {
 static void free_dial(void *data)
 {
     struct stream_dial *dial = data;
-    if (dial == NULL)
+    if (dial == nullptr)
         return;
     curl_easy_cleanup(dial->easy);
     explicit_bzero(&dial->route, sizeof(dial->route));
@@ -53,7 +53,7 @@ static bool set_options(struct stream_dial *dial, struct net_loop *loop,
 {
     CURL *easy = dial->easy;
     char url[320];
-    bool is_ipv6 = strchr(options->host, ':') != NULL;
+    bool is_ipv6 = strchr(options->host, ':') != nullptr;
     authorities_use_on_thread(easy);
     // With CONNECT_ONLY, libcurl sends no request.
     snprintf(url, sizeof(url), "%s://%s%.256s%s:%u", options->is_encrypted ? "https" : "http",
@@ -76,13 +76,13 @@ static struct stream_dial *dial_new(struct net_loop *loop,
     struct stream_dial *dial = memory_new(1, sizeof(*dial));
     if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) {
         free(dial);
-        return NULL;
+        return nullptr;
     }
     dial->easy = curl_easy_init();
-    if (dial->easy != NULL && set_options(dial, loop, options))
+    if (dial->easy != nullptr && set_options(dial, loop, options))
         return dial;
     free_dial(dial);
-    return NULL;
+    return nullptr;
 }
 
 static void run(void *data, struct net_call *)
@@ -92,7 +92,7 @@ static void run(void *data, struct net_call *)
     (void)client_route_explain(&dial->route, dial->easy, (int)dial->result, dial->detail,
                                sizeof(dial->detail));
     if (dial->result == CURLE_PEER_FAILED_VERIFICATION)
-        authorities_advise(NULL, dial->easy, dial->detail, sizeof(dial->detail));
+        authorities_advise(nullptr, dial->easy, dial->detail, sizeof(dial->detail));
 }
 
 static const char *error_text(const struct stream_dial *dial, CURLcode code)
@@ -177,8 +177,8 @@ static void done(void *context, void *data)
     struct client_stream *stream = context;
     struct stream_dial *dial = data;
     (void)net_lane_free(stream->lane, 0); // so that an open stream has no thread
-    stream->lane = NULL;
-    if (dial == NULL) {
+    stream->lane = nullptr;
+    if (dial == nullptr) {
         stream->events.closed(stream->context, "no connection in time");
         return;
     }
@@ -207,7 +207,7 @@ struct client_stream *client_stream_open(struct net_loop *loop,
     stream->context = context;
     stream->lane = net_lane_new(&(struct net_lane_options){.loop = loop, .load_max = 1});
     struct stream_dial *dial = dial_new(loop, options);
-    int64_t timeout_ms = dial != NULL ? dial->timeout_ms : 0;
+    int64_t timeout_ms = dial != nullptr ? dial->timeout_ms : 0;
     const struct net_task task = {.run = run,
                                   .done = done,
                                   .free_data = free_dial,
@@ -215,11 +215,11 @@ struct client_stream *client_stream_open(struct net_loop *loop,
                                   .data = dial,
                                   // Reached only if a resolver blocks longer than libcurl allows.
                                   .limit_ms = timeout_ms + GRACE_MS};
-    if (dial != NULL && net_lane_submit(stream->lane, &task))
+    if (dial != nullptr && net_lane_submit(stream->lane, &task))
         return stream;
     free_dial(dial);
     client_stream_close(stream);
-    return NULL;
+    return nullptr;
 }
 
 static void free_stream(struct client_stream *stream)
@@ -235,7 +235,7 @@ static void on_poll_closed(uv_handle_t *handle)
 
 void client_stream_close(struct client_stream *stream)
 {
-    if (stream == NULL)
+    if (stream == nullptr)
         return;
     stream->is_closed = true;
     (void)net_lane_free(stream->lane, 0);

@@ -30,14 +30,14 @@ struct client_stream_options {
     int64_t timeout_ms; // total time allowed until `connected`
 };
 
-// Copies options and events. NULL if the system lacks resources.
+// Copies options and events. nullptr if the system lacks resources.
 struct client_stream *client_stream_open(struct net_loop *loop,
                                          const struct client_stream_options *options,
                                          const struct client_stream_events *events, void *context);
 // Sends or queues the bytes. With more than CLIENT_STREAM_UNSENT_MAX in the queue, the connection
 // ends.
 void client_stream_write(struct client_stream *stream, const void *data, size_t size);
-// Ends the connection without an event and frees the stream. Accepts NULL.
+// Ends the connection without an event and frees the stream. Accepts nullptr.
 void client_stream_close(struct client_stream *stream);
 
 #endif

@@ -48,8 +48,8 @@ static void forget_request(struct http_connection *connection)
 {
     http_parts_end(connection);
     free(connection->target);
-    connection->target = NULL;
-    connection->request.path = NULL; // no request; its texts are in freed memory
+    connection->target = nullptr;
+    connection->request.path = nullptr; // no request; its texts are in freed memory
     connection->request.ticket = 0;
     buffer_clear(&connection->body);
 }
@@ -73,11 +73,11 @@ void http_connection_drop(struct http_connection *connection)
 void http_connection_begin(struct http_core *core, struct MHD_Connection *library)
 {
     struct http_connection *connection = core->accepted;
-    core->accepted = NULL;
+    core->accepted = nullptr;
     connection->library = library;
     connection->descriptor =
         MHD_get_connection_info(library, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
-    if (core->identity != NULL) {
+    if (core->identity != nullptr) {
         connection->request.is_secure = true;
         connection->identity = tls_identity_ref(core->identity);
         tls_identity_use(
@@ -119,7 +119,7 @@ static bool is_for_all(const struct http_request *request)
 static bool is_same(const struct http_cached *cached, const struct http_request *request)
 {
     size_t size = strlen(request->path);
-    return cached->target != NULL && strncmp(cached->target, request->path, size) == 0 &&
+    return cached->target != nullptr && strncmp(cached->target, request->path, size) == 0 &&
            cached->target[size] == '?' && strcmp(cached->target + size + 1, request->query) == 0;
 }
 
@@ -127,7 +127,7 @@ static void cached_clear(struct http_cached *cached)
 {
     free(cached->target);
     http_body_unref(cached->reply.body);
-    *cached = (struct http_cached){.target = NULL};
+    *cached = (struct http_cached){.target = nullptr};
 }
 
 void http_cache_clear(struct http_core *core)
@@ -217,7 +217,7 @@ static bool dispatch(struct http_connection *connection)
     struct error reason;
     if (!http_guard_allows(request, &core->options, &reason))
         return http_answer_problem(connection, 403, reason.text);
-    if (!request->is_loopback && core->options.limiter != NULL &&
+    if (!request->is_loopback && core->options.limiter != nullptr &&
         !core->options.limiter(core->options.limiter_context, request, now.mono))
         return http_answer_problem(connection, 429, "Too many requests from this address.");
     if (cache_find(core, request, now, &reply))
@@ -233,7 +233,7 @@ bool http_connection_request(struct http_connection *connection,
 {
     if (connection->state == HTTP_ENDED)
         return false;
-    if (connection->request.path == NULL)
+    if (connection->request.path == nullptr)
         return read_head(connection, line);
     if (size == 0)
         return dispatch(connection);
@@ -244,7 +244,7 @@ bool http_connection_request(struct http_connection *connection,
 struct http_connection *http_connection_find(const struct http_core *core, uint64_t ticket)
 {
     struct http_connection *at = LIST_FIRST(&core->connections);
-    while (at != NULL && at->request.ticket != ticket)
+    while (at != nullptr && at->request.ticket != ticket)
         at = LIST_NEXT(at, list_entry);
     return at;
 }
@@ -256,7 +256,7 @@ void http_connection_answer(struct http_core *core, uint64_t ticket, struct http
         memcpy(core->upload_key, reply->upload_key, sizeof(core->upload_key));
         core->upload_until = mono_after(net_loop_now(core->loop).mono, HTTP_UPLOAD_IDLE_MS);
     }
-    if (connection == NULL || connection->state != HTTP_HELD) {
+    if (connection == nullptr || connection->state != HTTP_HELD) {
         http_body_unref(reply->body);
         if (reply->is_stream)
             http_server_stream_closed(core->server, ticket);
@@ -286,7 +286,7 @@ void http_connection_sweep(struct http_connection *connection, struct now now)
 {
     bool is_waiting = connection->state == HTTP_READING || connection->state == HTTP_HELD ||
                       connection->state == HTTP_CLOSING;
-    if (connection->stream != NULL)
+    if (connection->stream != nullptr)
         http_stream_sweep(connection, now);
     else if ((is_waiting && mono_is_due(connection->deadline, now)) || has_left(connection, now))
         http_connection_drop(connection);

@@ -87,7 +87,7 @@ void http_core_publish(struct http_core *core, uint32_t kind, struct http_messag
     bool is_any = false;
     struct http_connection *at;
     LIST_FOREACH(at, &core->connections, list_entry) {
-        if (at->stream == NULL || (at->stream->kinds & kind) == 0)
+        if (at->stream == nullptr || (at->stream->kinds & kind) == 0)
             continue;
         http_stream_add(at, message, false);
         is_any = true;
@@ -99,7 +99,7 @@ void http_core_publish(struct http_core *core, uint32_t kind, struct http_messag
 void http_core_send(struct http_core *core, uint64_t ticket, struct http_message *message)
 {
     struct http_connection *connection = http_connection_find(core, ticket);
-    if (connection == NULL || connection->stream == NULL)
+    if (connection == nullptr || connection->stream == nullptr)
         return;
     http_stream_add(connection, message, true);
     flush_later(core);
@@ -109,7 +109,7 @@ void http_core_end_streams(struct http_core *core)
 {
     struct http_connection *at;
     LIST_FOREACH(at, &core->connections, list_entry) {
-        if (at->stream == NULL)
+        if (at->stream == nullptr)
             continue;
         core->counts.dropped++;
         http_connection_drop(at);
@@ -122,7 +122,7 @@ size_t http_core_body_limit(const struct http_core *core, const struct http_requ
 {
     bool is_upload = core->upload_key[0] != '\0' &&
                      !mono_is_due(core->upload_until, net_loop_now(core->loop)) &&
-                     strstr(request->query, core->upload_key) != NULL;
+                     strstr(request->query, core->upload_key) != nullptr;
     return is_upload ? HTTP_UPLOAD_PIECE_MAX : core->options.body_size_max;
 }
 
@@ -159,9 +159,9 @@ static void *on_target(void *, const char *target, struct MHD_Connection *librar
     // an argument that has no value. We read the query from our copy, so the library gets an empty
     // one. `target` is in its writable buffer, whose arguments it parses in place after this call.
     char *query = strchr((char *)(uintptr_t)target, '?');
-    if (query != NULL)
+    if (query != nullptr)
         query[1] = '\0';
-    return NULL;
+    return nullptr;
 }
 
 // The signature is given by the library. NOLINTNEXTLINE(readability-function-size)
@@ -202,7 +202,7 @@ static bool is_version_1(void)
 static struct MHD_Daemon *start_library(struct http_core *core)
 {
     struct tls_identity *identity = core->identity;
-    bool is_secure = identity != NULL;
+    bool is_secure = identity != nullptr;
     char priorities[] = TLS_PRIORITIES;
     unsigned flags = MHD_USE_EPOLL | MHD_USE_NO_LISTEN_SOCKET | MHD_ALLOW_SUSPEND_RESUME |
                      MHD_ALLOW_UPGRADE | MHD_USE_ERROR_LOG | (is_version_1() ? ONE_THREAD : 0) |
@@ -212,18 +212,19 @@ static struct MHD_Daemon *start_library(struct http_core *core)
         {MHD_OPTION_NOTIFY_COMPLETED, (intptr_t)on_completed, core},
         {MHD_OPTION_URI_LOG_CALLBACK, (intptr_t)on_target, core},
         // A connection closed to make room remains in the library until its next turn.
-        {MHD_OPTION_CONNECTION_LIMIT, 2 * HTTP_CONNECTIONS_MAX, NULL},
-        {MHD_OPTION_CONNECTION_TIMEOUT, TAKEN_S, NULL},
-        {MHD_OPTION_CONNECTION_MEMORY_LIMIT, MEMORY_SIZE, NULL},
-        {MHD_OPTION_STRICT_FOR_CLIENT, is_version_1() ? 1 : 0, NULL},
+        {MHD_OPTION_CONNECTION_LIMIT, 2 * HTTP_CONNECTIONS_MAX, nullptr},
+        {MHD_OPTION_CONNECTION_TIMEOUT, TAKEN_S, nullptr},
+        {MHD_OPTION_CONNECTION_MEMORY_LIMIT, MEMORY_SIZE, nullptr},
+        {MHD_OPTION_STRICT_FOR_CLIENT, is_version_1() ? 1 : 0, nullptr},
         {is_secure ? MHD_OPTION_HTTPS_MEM_CERT : MHD_OPTION_END, 0,
-         is_secure ? tls_identity_certificate(identity) : NULL},
-        {MHD_OPTION_HTTPS_MEM_KEY, 0, is_secure ? tls_identity_key(identity) : NULL},
+         is_secure ? tls_identity_certificate(identity) : nullptr},
+        {MHD_OPTION_HTTPS_MEM_KEY, 0, is_secure ? tls_identity_key(identity) : nullptr},
         {MHD_OPTION_HTTPS_PRIORITIES, 0, priorities},
-        {MHD_OPTION_END, 0, NULL},
+        {MHD_OPTION_END, 0, nullptr},
     };
-    return MHD_start_daemon(flags, 0, NULL, NULL, on_request, core, MHD_OPTION_EXTERNAL_LOGGER,
-                            on_message, NULL, MHD_OPTION_ARRAY, options, MHD_OPTION_END);
+    return MHD_start_daemon(flags, 0, nullptr, nullptr, on_request, core,
+                            MHD_OPTION_EXTERNAL_LOGGER, on_message, nullptr, MHD_OPTION_ARRAY,
+                            options, MHD_OPTION_END);
 }
 
 static bool watch_library(struct http_core *core)
@@ -238,10 +239,10 @@ static bool watch_library(struct http_core *core)
 static bool listen_at(struct http_core *core, struct error *error)
 {
     const struct http_server_options *options = &core->options;
-    if (options->identity != NULL)
+    if (options->identity != nullptr)
         core->identity = tls_identity_ref(options->identity);
     core->library = start_library(core);
-    if (core->library == NULL || !watch_library(core))
+    if (core->library == nullptr || !watch_library(core))
         return error_set(error, "cannot start the HTTP library");
     struct net_listen_options listen_options = {
         .address = options->address,
@@ -250,7 +251,7 @@ static bool listen_at(struct http_core *core, struct error *error)
         .log = options->log,
     };
     core->listener = net_listener_open(core->loop, &listen_options, error);
-    return core->listener != NULL;
+    return core->listener != nullptr;
 }
 
 struct http_core *http_core_open(struct http_server *server, struct net_loop *loop,
@@ -275,18 +276,18 @@ struct http_core *http_core_open(struct http_server *server, struct net_loop *lo
         return core;
     }
     http_core_close(core);
-    return NULL;
+    return nullptr;
 }
 
 void http_core_close(struct http_core *core)
 {
-    if (core == NULL)
+    if (core == nullptr)
         return;
     struct http_connection *at;
     LIST_FOREACH(at, &core->connections, list_entry)
         http_stream_close(at, WEB_SOCKET_GOING_AWAY);
     http_sockets_close(core);
-    if (core->poll != NULL)
+    if (core->poll != nullptr)
         uv_close((uv_handle_t *)core->poll, on_poll_closed);
     MHD_stop_daemon(core->library); // closes all connections
     net_listener_close(core->listener);

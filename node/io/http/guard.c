@@ -19,15 +19,16 @@ struct site {
 
 static bool site_parse(const char *text, struct site *site)
 {
-    const char *end = text[0] == '[' ? strchr(text, ']') : NULL;
-    const char *colon = strrchr(end == NULL ? text : end, ':');
-    size_t size = colon == NULL ? strlen(text) : (size_t)(colon - text);
-    if (size >= NAME_SIZE || (colon != NULL && colon[1 + strspn(colon + 1, "0123456789")] != '\0'))
+    const char *end = text[0] == '[' ? strchr(text, ']') : nullptr;
+    const char *colon = strrchr(end == nullptr ? text : end, ':');
+    size_t size = colon == nullptr ? strlen(text) : (size_t)(colon - text);
+    if (size >= NAME_SIZE ||
+        (colon != nullptr && colon[1 + strspn(colon + 1, "0123456789")] != '\0'))
         return false;
     if (size > 1 && text[size - 1] == '.')
         size--; // a trailing dot marks the same name as fully qualified
     snprintf(site->name, NAME_SIZE, "%.*s", (int)size, text);
-    site->port = colon == NULL ? 0 : strtoul(colon + 1, NULL, 10);
+    site->port = colon == nullptr ? 0 : strtoul(colon + 1, nullptr, 10);
     return true;
 }
 
@@ -87,7 +88,7 @@ static const char *shown(const char *value, char out[SHOWN_SIZE])
 {
     snprintf(out, SHOWN_SIZE, "%.*s", SHOWN_SIZE - 1, value);
     for (char *at = out; *at != '\0'; at++) {
-        if (!isalnum((unsigned char)*at) && strchr("-._:/[]", *at) == NULL)
+        if (!isalnum((unsigned char)*at) && strchr("-._:/[]", *at) == nullptr)
             *at = '?';
     }
     return out;

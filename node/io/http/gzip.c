@@ -11,18 +11,18 @@
 #define WITH_GZIP_HEAD 16
 #define MEMORY_LEVEL   8 // zlib's default
 
-// NULL if the library lacks memory.
+// nullptr if the library lacks memory.
 static struct http_body *compress_body(const struct http_body *plain)
 {
     z_stream stream = {.next_in = plain->data, .avail_in = (uInt)plain->size};
     if (deflateInit2(&stream, LEVEL, Z_DEFLATED, MAX_WBITS + WITH_GZIP_HEAD, MEMORY_LEVEL,
                      Z_DEFAULT_STRATEGY) != Z_OK)
-        return NULL;
+        return nullptr;
     stream.avail_out = (uInt)deflateBound(&stream, plain->size);
-    uint8_t *out = memory_resize(NULL, stream.avail_out, 1);
+    uint8_t *out = memory_resize(nullptr, stream.avail_out, 1);
     stream.next_out = out;
     bool is_whole = deflate(&stream, Z_FINISH) == Z_STREAM_END;
-    struct http_body *body = is_whole ? http_body_new(out, stream.total_out) : NULL;
+    struct http_body *body = is_whole ? http_body_new(out, stream.total_out) : nullptr;
     deflateEnd(&stream);
     free(out);
     return body;
@@ -37,9 +37,9 @@ void http_gzip_reply(const struct http_request *request, struct http_reply *repl
     reply->varies = true;
     if (!http_list_has(request->fields[HTTP_ACCEPT_ENCODING], "gzip"))
         return;
-    if (plain->gzip == NULL)
+    if (plain->gzip == nullptr)
         plain->gzip = compress_body(plain);
-    if (plain->gzip == NULL)
+    if (plain->gzip == nullptr)
         return;
     reply->body = http_body_ref(plain->gzip);
     reply->is_gzip = true;

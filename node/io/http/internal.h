@@ -41,7 +41,7 @@ struct http_stream {
     size_t allowance;
     struct mono_time sent_at;     // time of the last message or ping
     struct buffer remainder;      // server-sent events: bytes that the library has not read yet
-    struct http_socket *socket;   // NULL: server-sent events, or not taken over yet
+    struct http_socket *socket;   // nullptr: server-sent events, or not taken over yet
     struct mono_time received_at; // the following fields are used by WebSockets only
     size_t received_bytes;        // bytes received since sent_at
     struct web_socket_reader reader;
@@ -49,7 +49,7 @@ struct http_stream {
 
 struct http_parts {
     bool is_open, is_last;
-    struct http_body *body; // NULL while the next part is due
+    struct http_body *body; // nullptr while the next part is due
     size_t sent;            // of this part
     uint64_t position;      // bytes sent of the whole answer
 };
@@ -64,19 +64,19 @@ struct http_connection {
     enum http_state state;
     bool is_suspended;                // the library ignores the connection
     struct mono_time since, deadline; // entry into the state, and its time limit
-    struct http_request request;      // its path is NULL before the head has been read
+    struct http_request request;      // its path is nullptr before the head has been read
     char *target;                     // request target; `request` points into it
     struct buffer body;
     struct http_stream *stream;
     struct http_parts parts;
     bool is_signed_in;                // as in the last reply
-    struct tls_identity *identity;    // used since its start; NULL: no TLS
-    struct http_handshake *handshake; // NULL after the handshake, or without TLS
+    struct tls_identity *identity;    // used since its start; nullptr: no TLS
+    struct http_handshake *handshake; // nullptr after the handshake, or without TLS
 };
 
 // A reply that is the same for all clients.
 struct http_cached {
-    char *target; // path, "?" and query; NULL: the entry is free
+    char *target; // path, "?" and query; nullptr: the entry is free
     struct http_reply reply;
     struct mono_time good_until;
 };
@@ -86,7 +86,7 @@ struct http_core {
     struct net_loop *loop;
     struct http_server_options options;
     struct net_listener *listener;
-    struct tls_identity *identity; // for new connections; NULL: no TLS
+    struct tls_identity *identity; // for new connections; nullptr: no TLS
     struct MHD_Daemon *library;
     uv_poll_t *poll;        // watches the library's epoll descriptor
     struct net_timer *turn; // fires at the library's next timeout
@@ -118,7 +118,7 @@ void http_connection_end(struct http_connection *connection);
 // close the connection.
 bool http_connection_request(struct http_connection *connection,
                              const struct http_request_line *line, const char *piece, size_t size);
-// NULL if the client of the request has disconnected
+// nullptr if the client of the request has disconnected
 struct http_connection *http_connection_find(const struct http_core *core, uint64_t ticket);
 // Answers a request that was passed to the handler; takes over reply->body.
 void http_connection_answer(struct http_core *core, uint64_t ticket, struct http_reply *reply);

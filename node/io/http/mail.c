@@ -118,7 +118,7 @@ static bool set_all(CURL *easy, struct transfer *transfer, struct curl_slist *to
     // Only this limit applies to QUIT, which curl_easy_cleanup sends.
     curl_easy_setopt(easy, CURLOPT_SERVER_RESPONSE_TIMEOUT, (long)(mail->timeout_ms * 3 / 4000));
     authorities_use_on_thread(easy);
-    return to != NULL && set_url(easy, mail) &&
+    return to != nullptr && set_url(easy, mail) &&
            curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "smtp,smtps") == CURLE_OK &&
            client_route_apply(&transfer->route, easy) &&
            curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS,
@@ -133,9 +133,9 @@ static bool set_all(CURL *easy, struct transfer *transfer, struct curl_slist *to
 static bool has_smtp(void)
 {
     const char *const *name = curl_version_info(CURLVERSION_NOW)->protocols;
-    while (*name != NULL && strcmp(*name, "smtp") != 0)
+    while (*name != nullptr && strcmp(*name, "smtp") != 0)
         name++;
-    return *name != NULL;
+    return *name != nullptr;
 }
 
 // Describes a failure. If the server has refused the mail, its reply is kept, because it is more
@@ -147,7 +147,7 @@ static void explain(CURL *easy, CURLcode result, char detail[CURL_ERROR_SIZE],
     if (answer->status >= 400)
         return;
     if (result == CURLE_PEER_FAILED_VERIFICATION)
-        authorities_advise(NULL, easy, detail, CURL_ERROR_SIZE);
+        authorities_advise(nullptr, easy, detail, CURL_ERROR_SIZE);
     if (result == CURLE_USE_SSL_FAILED)
         text = "the server offers no STARTTLS, and the password is sent only over TLS";
     answer->status = 0;
@@ -163,14 +163,14 @@ struct mail_answer mail_send(const struct mail *mail)
                                             "(on Fedora, libcurl instead of libcurl-minimal)"};
     transfer.route = mail->route;
     CURL *easy = curl_easy_init();
-    struct curl_slist *to = curl_slist_append(NULL, mail->to);
+    struct curl_slist *to = curl_slist_append(nullptr, mail->to);
     CURLcode result = CURLE_FAILED_INIT;
-    if (easy != NULL && set_all(easy, &transfer, to)) {
+    if (easy != nullptr && set_all(easy, &transfer, to)) {
         curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, detail);
         result = curl_easy_perform(easy);
         // A denial directly after the reply to EHLO: the server offers neither PLAIN nor LOGIN.
         if (result == CURLE_LOGIN_DENIED && transfer.answer.status == 250) {
-            curl_easy_setopt(easy, CURLOPT_LOGIN_OPTIONS, NULL);
+            curl_easy_setopt(easy, CURLOPT_LOGIN_OPTIONS, nullptr);
             result = curl_easy_perform(easy);
         }
         (void)client_route_explain(&transfer.route, easy, (int)result, detail, sizeof(detail));

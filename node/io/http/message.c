@@ -17,7 +17,7 @@ struct http_message {
 
 static struct http_message *message_of(const struct buffer *text, uint64_t number)
 {
-    struct http_message *message = memory_resize(NULL, 1, sizeof(*message) + text->size);
+    struct http_message *message = memory_resize(nullptr, 1, sizeof(*message) + text->size);
     *message = (struct http_message){.references = 1, .number = number, .size = text->size};
     memcpy(message->data, text->data, text->size);
     return message;
@@ -33,8 +33,8 @@ struct http_message *http_message_new(const char *event, uint64_t number, const 
     size_t json_at = text.size;
     write_bytes(&text, json, size);
     write_text(&text, "\n\n");
-    struct http_message *message = text.failed ? NULL : message_of(&text, number);
-    if (message != NULL) {
+    struct http_message *message = text.failed ? nullptr : message_of(&text, number);
+    if (message != nullptr) {
         message->json_at = json_at;
         message->json_size = size;
     }
@@ -57,7 +57,7 @@ struct http_message *http_message_ref(struct http_message *message)
 
 void http_message_unref(struct http_message *message)
 {
-    if (message == NULL)
+    if (message == nullptr)
         return;
     if (atomic_fetch_sub_explicit(&message->references, 1, memory_order_acq_rel) == 1)
         free(message);

@@ -18,7 +18,7 @@ static size_t count_unsent(const struct http_core *core)
         const struct http_connection *first = LIST_FIRST(&core->connections);
         while (first->parts.body != at->parts.body)
             first = LIST_NEXT(first, list_entry);
-        size += first == at && at->parts.body != NULL ? at->parts.body->size : 0;
+        size += first == at && at->parts.body != nullptr ? at->parts.body->size : 0;
     }
     return size;
 }
@@ -35,13 +35,13 @@ static double speed_of(const struct http_connection *connection)
 static void close_slowest(struct http_core *core, bool is_signed_in, size_t size_max)
 {
     while (count_unsent(core) > size_max) {
-        struct http_connection *slowest = NULL, *at;
+        struct http_connection *slowest = nullptr, *at;
         LIST_FOREACH(at, &core->connections, list_entry) {
-            if (at->parts.body != NULL && at->is_signed_in == is_signed_in &&
-                (slowest == NULL || speed_of(at) <= speed_of(slowest)))
+            if (at->parts.body != nullptr && at->is_signed_in == is_signed_in &&
+                (slowest == nullptr || speed_of(at) <= speed_of(slowest)))
                 slowest = at;
         }
-        if (slowest == NULL)
+        if (slowest == nullptr)
             return;
         http_connection_drop(slowest);
     }
@@ -65,7 +65,7 @@ static ssize_t give_part(void *context, uint64_t position, char *out, size_t siz
     parts->position = position;
     if (!parts->is_open)
         return MHD_CONTENT_READER_END_WITH_ERROR;
-    size_t left = parts->body == NULL ? 0 : parts->body->size - parts->sent;
+    size_t left = parts->body == nullptr ? 0 : parts->body->size - parts->sent;
     if (left > 0) {
         size_t given = left < size ? left : size;
         memcpy(out, parts->body->data + parts->sent, given);
@@ -74,10 +74,10 @@ static ssize_t give_part(void *context, uint64_t position, char *out, size_t siz
     }
     if (parts->is_last)
         return MHD_CONTENT_READER_END_OF_STREAM;
-    if (parts->body != NULL)
+    if (parts->body != nullptr)
         http_server_part_sent(connection->core->server, connection->request.ticket, true);
     http_body_unref(parts->body);
-    parts->body = NULL;
+    parts->body = nullptr;
     if (!connection->is_suspended)
         http_connection_suspend(connection);
     return 0;
@@ -98,9 +98,9 @@ struct MHD_Response *http_parts_begin(struct http_connection *connection, struct
     reset_at_close(connection, true);
     set_part(connection, first, is_last);
     struct MHD_Response *response =
-        MHD_create_response_from_callback(size, BLOCK_SIZE, give_part, connection, NULL);
+        MHD_create_response_from_callback(size, BLOCK_SIZE, give_part, connection, nullptr);
     // libmicrohttpd 0.9.75 sends a last chunk even for HEAD, and it passes for the next answer.
-    if (response != NULL && !is_last && connection->request.method == HTTP_HEAD)
+    if (response != nullptr && !is_last && connection->request.method == HTTP_HEAD)
         MHD_set_response_options(response, MHD_RF_HTTP_1_0_COMPATIBLE_STRICT, MHD_RO_END);
     return response;
 }
@@ -108,9 +108,9 @@ struct MHD_Response *http_parts_begin(struct http_connection *connection, struct
 void http_parts_add(struct http_core *core, uint64_t ticket, struct http_body *body, bool is_last)
 {
     struct http_connection *connection = http_connection_find(core, ticket);
-    if (connection == NULL || !connection->parts.is_open) {
+    if (connection == nullptr || !connection->parts.is_open) {
         http_body_unref(body);
-    } else if (body == NULL) {
+    } else if (body == nullptr) {
         http_connection_drop(connection);
     } else {
         set_part(connection, body, is_last);

@@ -10,10 +10,10 @@
 
 struct http_body *http_body_new_part(const void *data, size_t size)
 {
-    struct http_body *body = memory_resize(NULL, 1, sizeof(*body) + size);
+    struct http_body *body = memory_resize(nullptr, 1, sizeof(*body) + size);
     atomic_init(&body->references, 1);
     body->size = size;
-    body->gzip = NULL;
+    body->gzip = nullptr;
     if (size > 0)
         memcpy(body->data, data, size);
     body->etag[0] = '\0';
@@ -24,7 +24,7 @@ struct http_body *http_body_new(const void *data, size_t size)
 {
     struct http_body *body = http_body_new_part(data, size);
     uint8_t hash[16];
-    crypto_generichash(hash, sizeof(hash), body->data, size, NULL, 0);
+    crypto_generichash(hash, sizeof(hash), body->data, size, nullptr, 0);
     body->etag[0] = '"';
     hex_encode(hash, sizeof(hash), body->etag + 1);
     body->etag[HTTP_ETAG_SIZE - 2] = '"';
@@ -40,7 +40,7 @@ struct http_body *http_body_ref(struct http_body *body)
 
 void http_body_unref(struct http_body *body)
 {
-    while (body != NULL &&
+    while (body != nullptr &&
            atomic_fetch_sub_explicit(&body->references, 1, memory_order_acq_rel) == 1) {
         struct http_body *gzip = body->gzip;
         free(body);
@@ -69,7 +69,7 @@ void http_reply_keep_back(struct http_reply *reply)
 
 void http_reply_finish(struct http_reply *reply)
 {
-    if (reply->body != NULL)
+    if (reply->body != nullptr)
         return;
     if (reply->text->failed) {
         buffer_reset(reply->text);
@@ -155,7 +155,7 @@ bool http_reply_fail(struct http_reply *reply, int status, const char *parameter
     http_reply_keep_back(reply);
     buffer_reset(reply->text);
     struct json_writer writer = json_begin_document(reply->text);
-    struct sink sink = sink_make(&sink_json, &writer, &http_problem_schema, NULL);
+    struct sink sink = sink_make(&sink_json, &writer, &http_problem_schema, nullptr);
     struct problem_row row = {"about:blank", http_status_text(status), detail, parameter, status};
     SINK_PUT(&sink, &row);
     json_end_object(&writer);

@@ -25,15 +25,15 @@ struct http_body *http_body_new(const void *data, size_t size);
 // Like http_body_new, but without an ETag, for a part of an answer.
 struct http_body *http_body_new_part(const void *data, size_t size);
 struct http_body *http_body_ref(struct http_body *body);
-void http_body_unref(struct http_body *body); // accepts NULL
+void http_body_unref(struct http_body *body); // accepts nullptr
 
 // Texts must be literals: the server's thread reads them later.
 struct http_reply {
     int status;               // default: 200
     const char *content_type; // default: "text/plain; charset=utf-8"
-    // Becomes the body if `body` is NULL; starts empty, with a size limit
+    // Becomes the body if `body` is nullptr; starts empty, with a size limit
     struct buffer *text;
-    struct http_body *body;    // default: NULL; the server takes over the reference
+    struct http_body *body;    // default: nullptr; the server takes over the reference
     const char *cache_control; // default: "no-store"
     bool has_etag;             // send the body's ETag and answer If-None-Match
     bool is_gzip;              // the body is compressed: send Content-Encoding and Vary
@@ -68,7 +68,7 @@ struct http_reply {
 const char *http_status_text(int status);
 // Sets the defaults and empties `text`.
 struct http_reply http_reply_init(struct buffer *text);
-// Replaces the text by a problem (RFC 9457). `parameter` (may be NULL) is the name of the wrong
+// Replaces the text by a problem (RFC 9457). `parameter` (may be nullptr) is the name of the wrong
 // parameter; `detail` names the fault and the valid values. Always returns false.
 bool http_reply_fail(struct http_reply *reply, int status, const char *parameter,
                      const char *detail);

@@ -51,12 +51,12 @@ static enum MHD_Result read_field(void *context, enum MHD_ValueKind, const char 
 {
     struct fields *fields = context;
     fields->count++;
-    fields->has_blank = fields->has_blank || strpbrk(name, " \t") != NULL;
+    fields->has_blank = fields->has_blank || strpbrk(name, " \t") != nullptr;
     for (size_t i = 0; i < HTTP_FIELDS_COUNT; i++) {
         if (strcasecmp(kinds[i].name, name) != 0)
             continue;
         if (!fields->is_present[i])
-            fields->request->fields[i] = value == NULL ? "" : value;
+            fields->request->fields[i] = value == nullptr ? "" : value;
         else if (!kinds[i].may_repeat)
             fields->is_repeated = true;
         fields->is_present[i] = true;
@@ -146,7 +146,7 @@ int http_request_read(struct http_request *request, struct MHD_Connection *libra
     MHD_get_connection_values(library, MHD_HEADER_KIND, read_field, &fields);
     char *path = read_authority(request, line->target);
     char *query = strchr(path, '?');
-    if (query != NULL) {
+    if (query != nullptr) {
         *query = '\0';
         request->query = query + 1;
     }
@@ -154,12 +154,12 @@ int http_request_read(struct http_request *request, struct MHD_Connection *libra
     bool is_whole_server = request->method == HTTP_OPTIONS && strcmp(path, "*") == 0;
     request->path = is_host_alone || is_whole_server ? "/" : path;
     // libmicrohttpd has refused values that are not numbers.
-    request->body_size = strtoull(request->fields[HTTP_CONTENT_LENGTH], NULL, 10);
+    request->body_size = strtoull(request->fields[HTTP_CONTENT_LENGTH], nullptr, 10);
     request->wants_socket = request->method == HTTP_GET &&
                             http_list_has(request->fields[HTTP_UPGRADE], "websocket") &&
                             http_list_has(request->fields[HTTP_CONNECTION], "upgrade");
     *wrong = "The head of a request is limited to 8192 bytes.";
-    if (size == NULL || size->header_size > HTTP_HEAD_SIZE_MAX)
+    if (size == nullptr || size->header_size > HTTP_HEAD_SIZE_MAX)
         return 431;
     return check(&fields, wrong);
 }
@@ -173,7 +173,8 @@ bool http_list_has(const char *list, const char *word)
         size_t name_size = strcspn(list, " \t,;");
         if (name_size == word_size && strncasecmp(list, word, word_size) == 0) {
             const char *weight = memmem(list, size, "q=0", 3);
-            return weight == NULL || strspn(weight + 3, ".0") + 3 != (size_t)(list + size - weight);
+            return weight == nullptr ||
+                   strspn(weight + 3, ".0") + 3 != (size_t)(list + size - weight);
         }
         list += size;
     }

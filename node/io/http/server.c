@@ -77,7 +77,7 @@ struct http_server {
 static struct http_entry *queue_take(struct http_queue *queue)
 {
     struct http_entry *entry = STAILQ_FIRST(queue);
-    if (entry != NULL)
+    if (entry != nullptr)
         STAILQ_REMOVE_HEAD(queue, list_entry);
     return entry;
 }
@@ -140,7 +140,7 @@ void http_server_receive(struct http_server *server, const struct http_request *
                   request->body_size + 4;
     for (size_t i = 0; i < HTTP_FIELDS_COUNT; i++)
         size += strlen(request->fields[i]) + 1;
-    struct http_entry *entry = memory_resize(NULL, 1, sizeof(*entry) + size);
+    struct http_entry *entry = memory_resize(nullptr, 1, sizeof(*entry) + size);
     struct http_request *copy = &entry->what.request;
     char *at = entry->text;
     entry->kind = ENTRY_REQUEST;
@@ -157,7 +157,7 @@ void http_server_receive(struct http_server *server, const struct http_request *
 
 void http_server_abandoned(struct http_server *server, uint64_t ticket)
 {
-    if (server->options.abandoned != NULL)
+    if (server->options.abandoned != nullptr)
         send_to_owner(server, entry_new(ENTRY_ABANDONED, ticket));
 }
 
@@ -186,7 +186,7 @@ static void run_entry(struct http_server *server, struct http_entry *entry)
 {
     struct http_core *core = server->core;
     struct http_connection *connection;
-    assert(core != NULL); // ENTRY_CLOSE is the last entry
+    assert(core != nullptr); // ENTRY_CLOSE is the last entry
     switch (entry->kind) {
     case ENTRY_ANSWER:
         http_connection_answer(core, entry->ticket, &entry->what.reply);
@@ -204,7 +204,7 @@ static void run_entry(struct http_server *server, struct http_entry *entry)
         break;
     case ENTRY_END:
         connection = http_connection_find(core, entry->ticket);
-        if (connection != NULL && connection->stream != NULL)
+        if (connection != nullptr && connection->stream != nullptr)
             http_stream_close(connection, WEB_SOCKET_POLICY);
         break;
     case ENTRY_END_ALL:
@@ -216,9 +216,9 @@ static void run_entry(struct http_server *server, struct http_entry *entry)
         break;
     case ENTRY_CLOSE:
         http_core_close(core);
-        server->core = NULL;
+        server->core = nullptr;
         net_wake_free(server->core_wake);
-        net_loop_each_turn(server->core_loop, NULL, NULL);
+        net_loop_each_turn(server->core_loop, nullptr, nullptr);
         net_loop_stop(server->core_loop);
         break;
     case ENTRY_REQUEST:
@@ -240,11 +240,11 @@ static void on_core_wake(void *context)
     STAILQ_CONCAT(&queue, &server->to_core);
     server->to_core_count = 0;
     pthread_mutex_unlock(&server->mutex);
-    while ((entry = queue_take(&queue)) != NULL) {
+    while ((entry = queue_take(&queue)) != nullptr) {
         answers += entry->kind == ENTRY_ANSWER;
         run_entry(server, entry);
     }
-    if (server->core != NULL)
+    if (server->core != nullptr)
         refresh_counts(server, answers);
 }
 
@@ -259,7 +259,7 @@ static void *run_core(void *context)
     setpriority(PRIO_PROCESS, 0, NICENESS); // on Linux this applies to the calling thread only
     net_loop_run(server->core_loop);
     net_loop_free(server->core_loop);
-    return NULL;
+    return nullptr;
 }
 
 static void handle(struct http_server *server, struct http_entry *entry)
@@ -285,7 +285,7 @@ static void handle(struct http_server *server, struct http_entry *entry)
     struct http_reply reply = http_reply_init(&server->text);
     server->options.handler(server->options.context, request, &reply);
     // The allowed methods of a path are taken from the refusal of another method (RFC 9110, 9.3.7).
-    if (request->method == HTTP_OPTIONS && reply.status == 405 && reply.body == NULL) {
+    if (request->method == HTTP_OPTIONS && reply.status == 405 && reply.body == nullptr) {
         buffer_reset(reply.text);
         reply.status = 204;
         reply.content_type = "";
@@ -304,7 +304,7 @@ static void on_wake(void *context)
     pthread_mutex_unlock(&server->mutex);
     // A page asks for several documents at once, and each takes milliseconds at a large site.
     uint64_t end_ns = net_clock_ns() + TURN_NS;
-    for (size_t i = 0; i < TURN_REQUESTS && (entry = queue_take(&server->asked)) != NULL; i++) {
+    for (size_t i = 0; i < TURN_REQUESTS && (entry = queue_take(&server->asked)) != nullptr; i++) {
         handle(server, entry);
         if (net_clock_ns() > end_ns)
             break;
@@ -319,8 +319,8 @@ void http_server_answer(struct http_server *server, uint64_t ticket, struct http
     if (!reply->is_stream)
         http_reply_finish(reply);
     entry->what.reply = *reply;
-    entry->what.reply.text = NULL; // belongs to the caller
-    reply->body = NULL;
+    entry->what.reply.text = nullptr; // belongs to the caller
+    reply->body = nullptr;
     send_to_core(server, entry);
     if (!reply->is_stream)
         return;
@@ -394,13 +394,13 @@ static bool open_core(struct http_server *server, struct error *error)
     error_set(error, "the system lacks resources for another thread");
     server->core_loop = net_loop_new();
     server->wake = net_wake_new(server->loop, on_wake, server);
-    if (server->core_loop == NULL || server->wake == NULL)
+    if (server->core_loop == nullptr || server->wake == nullptr)
         return false;
     server->core_wake = net_wake_new(server->core_loop, on_core_wake, server);
-    if (server->core_wake == NULL)
+    if (server->core_wake == nullptr)
         return false;
     server->core = http_core_open(server, server->core_loop, &server->options, error);
-    if (server->core == NULL)
+    if (server->core == nullptr)
         return false;
     server->port = net_listener_port(server->core->listener);
     net_loop_each_turn(server->core_loop, on_core_turn, server);
@@ -416,7 +416,7 @@ struct http_server *http_server_open(struct net_loop *loop,
     server->options = *options;
     copy_texts(server->options.names, options->names_count, server->names);
     copy_texts(server->options.origins, options->origins_count, server->origins);
-    pthread_mutex_init(&server->mutex, NULL);
+    pthread_mutex_init(&server->mutex, nullptr);
     STAILQ_INIT(&server->asked);
     STAILQ_INIT(&server->to_owner);
     STAILQ_INIT(&server->to_core);
@@ -424,24 +424,24 @@ struct http_server *http_server_open(struct net_loop *loop,
     if (open_core(server, error))
         return server;
     http_server_close(server);
-    return NULL;
+    return nullptr;
 }
 
 void http_server_close(struct http_server *server)
 {
     struct http_entry *entry;
-    if (server == NULL)
+    if (server == nullptr)
         return;
     if (server->has_thread) {
         send_to_core(server, entry_new(ENTRY_CLOSE, 0));
-        pthread_join(server->thread, NULL);
+        pthread_join(server->thread, nullptr);
     } else {
         http_core_close(server->core);
         net_wake_free(server->core_wake);
         net_loop_free(server->core_loop);
     }
     STAILQ_CONCAT(&server->asked, &server->to_owner);
-    while ((entry = queue_take(&server->asked)) != NULL) {
+    while ((entry = queue_take(&server->asked)) != nullptr) {
         if (entry->kind == ENTRY_STREAM_CLOSED)
             server->options.stream_closed(server->options.context, entry->ticket);
         free(entry);

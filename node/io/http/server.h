@@ -66,14 +66,14 @@ struct http_server_options {
     // Constant.
     const char *const *open_paths;
     size_t open_paths_count;
-    struct tls_identity *identity; // borrowed for http_server_open; NULL for plain HTTP
+    struct tls_identity *identity; // borrowed for http_server_open; nullptr for plain HTTP
     bool is_home_only;             // refuse clients without a private address
     size_t body_size_max;          // limit of a request body; 0: HTTP_BODY_SIZE_MAX
     size_t reply_size_max;         // limit of http_reply.text
     int64_t held_ms;               // time limit for a later answer; 0: 20 s
     http_handler *handler;
-    http_abandoned *abandoned; // may be NULL
-    http_limiter *limiter;     // NULL: no limit
+    http_abandoned *abandoned; // may be nullptr
+    http_limiter *limiter;     // nullptr: no limit
     void *limiter_context;
     http_stream_opened *stream_opened;
     http_stream_closed *stream_closed;
@@ -82,7 +82,7 @@ struct http_server_options {
     struct log *log;
 };
 
-// NULL with a message in `error` on failure.
+// nullptr with a message in `error` on failure.
 struct http_server *http_server_open(struct net_loop *loop,
                                      const struct http_server_options *options,
                                      struct error *error);
@@ -96,8 +96,8 @@ void http_server_renew(struct http_server *server, struct tls_identity *identity
 // Answers a request that the handler has held. Takes over reply->body. Does nothing if the client
 // has disconnected. A request held for longer than held_ms is closed without an answer.
 void http_server_answer(struct http_server *server, uint64_t ticket, struct http_reply *reply);
-// Continues an answer with has_parts, once after each part_sent. Takes over the body; NULL breaks
-// the answer off.
+// Continues an answer with has_parts, once after each part_sent. Takes over the body; nullptr
+// breaks the answer off.
 void http_server_send_part(struct http_server *server, uint64_t ticket, struct http_body *body,
                            bool is_last);
 
@@ -107,13 +107,13 @@ void http_server_send_part(struct http_server *server, uint64_t ticket, struct h
 struct http_message;
 
 // `json` contains no line feed. `number` is the event id that a client sends to resume, 0 for none.
-// NULL if too large.
+// nullptr if too large.
 struct http_message *http_message_new(const char *event, uint64_t number, const void *json,
                                       size_t size);
 // A message that only sets the last event id of an SSE client, without an event. Not for WebSocket.
 struct http_message *http_message_new_id(uint64_t number);
 struct http_message *http_message_ref(struct http_message *message);
-void http_message_unref(struct http_message *message); // accepts NULL
+void http_message_unref(struct http_message *message); // accepts nullptr
 uint64_t http_message_number(const struct http_message *message);
 size_t http_message_size(const struct http_message *message); // approximate size of its frame
 void http_message_write_event(const struct http_message *message, struct buffer *out);  // SSE

@@ -56,7 +56,7 @@ static ssize_t give_events(void *context, uint64_t, char *out, size_t size)
 {
     struct http_connection *connection = context;
     struct http_stream *stream = connection->stream;
-    if (stream == NULL)
+    if (stream == nullptr)
         return MHD_CONTENT_READER_END_WITH_ERROR;
     while (stream->ring.count > 0 && stream->remainder.size < size) {
         struct http_message *message = take_message(stream);
@@ -80,9 +80,9 @@ static ssize_t give_events(void *context, uint64_t, char *out, size_t size)
 static struct MHD_Response *make_events(struct http_connection *connection)
 {
     struct MHD_Response *response = MHD_create_response_from_callback(
-        MHD_SIZE_UNKNOWN, EVENTS_PIECE_SIZE, give_events, connection, NULL);
-    if (response == NULL)
-        return NULL;
+        MHD_SIZE_UNKNOWN, EVENTS_PIECE_SIZE, give_events, connection, nullptr);
+    if (response == nullptr)
+        return nullptr;
     // No chunked encoding and no further request: the stream ends with the connection.
     MHD_set_response_options(response, MHD_RF_HTTP_1_0_COMPATIBLE_STRICT, MHD_RO_END);
     MHD_add_response_header(response, "content-type", "text/event-stream");
@@ -98,9 +98,9 @@ static struct MHD_Response *make_events(struct http_connection *connection)
 // The library passes on the socket after its answer; with TLS this is one end of a socket pair
 // whose other end the library keeps.
 struct http_socket {
-    struct http_connection *connection; // NULL after its stream has ended
+    struct http_connection *connection; // nullptr after its stream has ended
     struct net_connection *socket;
-    struct MHD_UpgradeResponseHandle *handover; // to be returned to the library; NULL afterwards
+    struct MHD_UpgradeResponseHandle *handover; // to be returned to the library; nullptr afterwards
     bool is_relayed; // with TLS: the library copies between the socket pair and the client
     LIST_ENTRY(http_socket) list_entry;
 };
@@ -131,7 +131,7 @@ static void socket_flush(struct http_connection *connection)
 static void receive(struct http_socket *socket, const uint8_t *data, size_t size)
 {
     struct http_connection *connection = socket->connection;
-    if (connection == NULL || size == 0)
+    if (connection == nullptr || size == 0)
         return;
     struct http_stream *stream = connection->stream;
     stream->received_at = net_loop_now(connection->core->loop).mono;
@@ -171,7 +171,7 @@ static void close_socket(struct http_socket *socket)
 static void on_drained(void *context, struct net_connection *)
 {
     struct http_socket *socket = context;
-    if (socket->connection != NULL)
+    if (socket->connection != nullptr)
         http_stream_flush(socket->connection);
     else
         close_socket(socket);
@@ -179,18 +179,18 @@ static void on_drained(void *context, struct net_connection *)
 
 static void give_back(struct http_socket *socket)
 {
-    if (socket->handover == NULL)
+    if (socket->handover == nullptr)
         return;
     MHD_upgrade_action(socket->handover, MHD_UPGRADE_ACTION_CLOSE);
-    socket->handover = NULL;
+    socket->handover = nullptr;
     LIST_REMOVE(socket, list_entry);
 }
 
 static void on_closed(void *context, struct net_connection *, const char *)
 {
     struct http_socket *socket = context;
-    socket->socket = NULL;
-    if (socket->connection != NULL)
+    socket->socket = nullptr;
+    if (socket->connection != nullptr)
         http_stream_end(socket->connection);
     give_back(socket);
     free(socket);
@@ -210,10 +210,10 @@ static void take_over(void *context, struct MHD_Connection *, void *, const char
     struct http_socket *socket = memory_new(1, sizeof(*socket));
     struct http_core *core = connection->core;
     // The library closes its own descriptor.
-    int copy = connection->stream == NULL ? -1 : fcntl(descriptor, F_DUPFD_CLOEXEC, 0);
+    int copy = connection->stream == nullptr ? -1 : fcntl(descriptor, F_DUPFD_CLOEXEC, 0);
     if (copy >= 0)
         socket->socket = net_connection_of_socket(core->loop, copy, QUEUED_MAX);
-    if (copy < 0 || socket->socket == NULL) {
+    if (copy < 0 || socket->socket == nullptr) {
         free(socket);
         http_stream_end(connection);
         MHD_upgrade_action(handover, MHD_UPGRADE_ACTION_CLOSE);
@@ -222,7 +222,7 @@ static void take_over(void *context, struct MHD_Connection *, void *, const char
     net_connection_begin(socket->socket, &socket_events, socket);
     socket->connection = connection;
     socket->handover = handover;
-    socket->is_relayed = connection->identity != NULL;
+    socket->is_relayed = connection->identity != nullptr;
     LIST_INSERT_HEAD(&core->sockets, socket, list_entry);
     connection->stream->socket = socket;
     receive(socket, (const uint8_t *)extra, extra_size); // bytes that the library has already read
@@ -240,7 +240,7 @@ static bool is_one_too_many(const struct http_connection *connection)
     size_t count = 0;
     const struct http_connection *at;
     LIST_FOREACH(at, &connection->core->connections, list_entry)
-        count += at->stream != NULL && ip_equal(&at->host, &connection->host);
+        count += at->stream != nullptr && ip_equal(&at->host, &connection->host);
     return connection->core->counts.streams >= HTTP_STREAMS_MAX ||
            (!connection->request.is_loopback && count >= STREAMS_PER_ADDRESS);
 }
@@ -273,7 +273,7 @@ bool http_stream_begin(struct http_connection *connection, const struct http_rep
     struct MHD_Response *response = is_socket
                                         ? MHD_create_response_for_upgrade(take_over, connection)
                                         : make_events(connection);
-    if (response == NULL)
+    if (response == nullptr)
         return false;
     if (is_socket) {
         MHD_add_response_header(response, "upgrade", "websocket");
@@ -289,13 +289,13 @@ void http_stream_end(struct http_connection *connection)
 {
     struct http_stream *stream = connection->stream;
     struct http_core *core = connection->core;
-    if (stream == NULL)
+    if (stream == nullptr)
         return;
-    connection->stream = NULL;
+    connection->stream = nullptr;
     core->counts.streams--;
-    if (stream->socket != NULL) {
-        stream->socket->connection = NULL;
-        if (stream->socket->socket != NULL)
+    if (stream->socket != nullptr) {
+        stream->socket->connection = nullptr;
+        if (stream->socket->socket != nullptr)
             close_socket(stream->socket);
     }
     while (stream->ring.count > 0)
@@ -310,7 +310,7 @@ void http_stream_end(struct http_connection *connection)
 void http_stream_close(struct http_connection *connection, unsigned code)
 {
     struct buffer *out = &connection->core->scratch;
-    if (connection->stream == NULL || connection->stream->socket == NULL) {
+    if (connection->stream == nullptr || connection->stream->socket == nullptr) {
         http_connection_drop(connection);
         return;
     }
@@ -322,9 +322,9 @@ void http_stream_close(struct http_connection *connection, unsigned code)
 
 void http_stream_flush(struct http_connection *connection)
 {
-    if (connection->stream == NULL || connection->stream->ring.count == 0)
+    if (connection->stream == nullptr || connection->stream->ring.count == 0)
         return;
-    if (connection->stream->socket != NULL)
+    if (connection->stream->socket != nullptr)
         socket_flush(connection);
     else
         http_connection_resume(connection);
@@ -341,7 +341,7 @@ void http_stream_sweep(struct http_connection *connection, struct now now)
         http_connection_drop(connection);
         return;
     }
-    if (stream->socket == NULL) {
+    if (stream->socket == nullptr) {
         // The library closes connections whose client reads nothing.
         if (connection->is_suspended && silent_ms > QUIET_MS) {
             write_text(&stream->remainder, ":\n\n");
@@ -355,7 +355,7 @@ void http_stream_sweep(struct http_connection *connection, struct now now)
     } else if (!is_choked && silent_ms > QUIET_MS) {
         struct buffer *out = &connection->core->scratch;
         buffer_reset(out);
-        web_socket_write(WEB_SOCKET_PING, NULL, 0, out);
+        web_socket_write(WEB_SOCKET_PING, nullptr, 0, out);
         send_now(connection, out);
     }
 }

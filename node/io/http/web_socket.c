@@ -14,14 +14,14 @@ bool web_socket_accept(const char *key, char out[WEB_SOCKET_ACCEPT_SIZE])
     size_t nonce_size;
     char text[64];
     if (strlen(key) != 24 ||
-        sodium_base642bin(nonce, sizeof(nonce), key, 24, NULL, &nonce_size, NULL,
+        sodium_base642bin(nonce, sizeof(nonce), key, 24, nullptr, &nonce_size, nullptr,
                           sodium_base64_VARIANT_ORIGINAL) != 0 ||
         nonce_size != sizeof(nonce))
         return false;
     // RFC 6455, 4.2.2: SHA-1 of the key followed by this text.
     int size = snprintf(text, sizeof(text), "%s258EAFA5-E914-47DA-95CA-C5AB0DC85B11", key);
     unsigned hash_size = 0;
-    if (EVP_Digest(text, (size_t)size, hash, &hash_size, EVP_sha1(), NULL) != 1)
+    if (EVP_Digest(text, (size_t)size, hash, &hash_size, EVP_sha1(), nullptr) != 1)
         return false;
     sodium_bin2base64(out, WEB_SOCKET_ACCEPT_SIZE, hash, hash_size, sodium_base64_VARIANT_ORIGINAL);
     return true;

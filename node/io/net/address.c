@@ -62,7 +62,7 @@ bool net_target_parse(const char *text, struct net_target *target)
     }
     const char *colon = strrchr(text, ':');
     uint64_t number;
-    if (colon == NULL || strlen(colon + 1) > 5 ||
+    if (colon == nullptr || strlen(colon + 1) > 5 ||
         !decimal_decode(colon + 1, strlen(colon + 1), UINT16_MAX, &number))
         return false;
     int port = (int)number;
@@ -87,9 +87,9 @@ void net_describe_error(struct error *error, const char *what, const char *addre
 {
     const char *advice = uv_strerror(code);
     bool is_unix = strncmp(address, "unix:", 5) == 0;
-    if (shortage_text(-code) != NULL) // on Unix, the codes of libuv are negated values of errno
+    if (shortage_text(-code) != nullptr) // on Unix, the codes of libuv are negated values of errno
         advice = shortage_text(-code);
-    else if (is_unix && (code == UV_EPERM || shortage_text_of_file(-code) != NULL))
+    else if (is_unix && (code == UV_EPERM || shortage_text_of_file(-code) != nullptr))
         advice = SHORTAGE_OF_FILE_SYSTEM;
     else if (code == UV_EADDRINUSE && is_unix)
         advice = "the file exists; stop the program that uses it or choose another path";

@@ -39,7 +39,7 @@ static void on_connect(uv_connect_t *request, int status)
         return;
     }
     net_connection_pause(connection, false);
-    if (connection->state == CONNECTION_OPEN && connection->events->connected != NULL)
+    if (connection->state == CONNECTION_OPEN && connection->events->connected != nullptr)
         connection->events->connected(connection->context, connection);
 }
 
@@ -52,7 +52,7 @@ static void on_timeout(void *context, struct now)
 static int connect_unix(struct net_connection *connection, uv_connect_t *request, const char *path)
 {
     uv_pipe_init(&connection->loop->uv, &connection->uv.pipe, 0);
-    if (strlen(path) >= sizeof(((struct sockaddr_un *)NULL)->sun_path))
+    if (strlen(path) >= sizeof(((struct sockaddr_un *)nullptr)->sun_path))
         return UV_ENAMETOOLONG;
     uv_pipe_connect(request, &connection->uv.pipe, path, on_connect);
     return 0;
@@ -74,7 +74,7 @@ static void on_resolved(void *context, const struct net_address *addresses, size
     struct net_connection *connection = dial->connection;
     struct sockaddr_storage address;
     size_t chosen = 0;
-    dial->resolve = NULL;
+    dial->resolve = nullptr;
     while (chosen + 1 < count && addresses[chosen].ip.family != IP_V4)
         chosen++;
     if (count == 0 || connection->state == CONNECTION_GONE) {
@@ -98,7 +98,7 @@ static int connect_name(struct net_connection *connection, struct net_dial *dial
         return UV_EAI_NONAME;
     dial->resolve =
         net_resolve_directly(connection->loop, options->host, options->port, on_resolved, dial);
-    if (dial->resolve == NULL)
+    if (dial->resolve == nullptr)
         return UV_EINVAL;
     dial->connection = connection;
     dial->events = connection->events;
@@ -118,7 +118,7 @@ static int connect_tcp(struct net_connection *connection, uv_connect_t *request,
     if (result != 0)
         return options->party == NET_PARTY_DAEMON ? connect_name(connection, request->data, options)
                                                   : result;
-    int bound = options->from == NULL ? -1 : net_listener_share_port(options->from);
+    int bound = options->from == nullptr ? -1 : net_listener_share_port(options->from);
     if (bound >= 0 && uv_tcp_open(&connection->uv.tcp, bound) != 0)
         close(bound);
     return uv_tcp_connect(request, &connection->uv.tcp, (const struct sockaddr *)&address,

@@ -50,12 +50,12 @@ static void each_file(file_visitor *visitor, void *context)
 {
     DIR *folder = opendir("/proc/self/fd");
     const struct dirent *entry;
-    bool goes_on = folder != NULL;
-    while (goes_on && (entry = readdir(folder)) != NULL) {
-        int file = (int)strtol(entry->d_name, NULL, 10);
+    bool goes_on = folder != nullptr;
+    while (goes_on && (entry = readdir(folder)) != nullptr) {
+        int file = (int)strtol(entry->d_name, nullptr, 10);
         goes_on = file < 3 || file == dirfd(folder) || visitor(context, file);
     }
-    if (folder != NULL)
+    if (folder != nullptr)
         closedir(folder);
 }
 
@@ -88,7 +88,7 @@ static bool keep_file(void *, int file)
 
 void net_keep_files(void)
 {
-    each_file(keep_file, NULL);
+    each_file(keep_file, nullptr);
 }
 
 static bool is_inherited(int file, struct bound *bound)

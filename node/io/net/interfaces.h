@@ -15,7 +15,7 @@ struct net_addresses {
     size_t count;
 };
 
-// The addresses that the interfaces have now; none, with `items` NULL, if the reading fails.
+// The addresses that the interfaces have now; none, with `items` nullptr, if the reading fails.
 struct net_addresses net_interfaces_addresses(const struct net_loop *loop);
 
 #endif

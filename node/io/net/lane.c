@@ -87,7 +87,7 @@ static void end_use(struct net_lane *lane)
 
 static void free_data(const struct net_task *task)
 {
-    if (task->free_data != NULL)
+    if (task->free_data != nullptr)
         task->free_data(task->data);
 }
 
@@ -99,10 +99,10 @@ static void run_call(struct net_lane *lane, struct net_call *call)
     pthread_mutex_unlock(&lane->mutex);
     call->task.run(call->task.data, call);
     pthread_mutex_lock(&lane->mutex);
-    if (call->task.done != NULL && !call->is_given_up) {
+    if (call->task.done != nullptr && !call->is_given_up) {
         leave(call);
         enter(call, CALL_ENDED);
-        if (lane->wake != NULL)
+        if (lane->wake != nullptr)
             net_wake_send(lane->wake);
     } else {
         pthread_mutex_unlock(&lane->mutex);
@@ -125,7 +125,7 @@ static void *run_thread(void *context)
     pthread_mutex_lock(&lane->mutex);
     while (!lane->is_closed) {
         struct net_call *call = TAILQ_FIRST(&lane->calls[CALL_WAITING]);
-        if (call == NULL) {
+        if (call == nullptr) {
             pthread_cond_wait(&lane->has_work, &lane->mutex);
             continue;
         }
@@ -133,7 +133,7 @@ static void *run_thread(void *context)
         run_call(lane, call);
     }
     end_use(lane);
-    return NULL;
+    return nullptr;
 }
 
 // The loop goes on running while it awaits a task.
@@ -141,9 +141,9 @@ static void count_awaited(struct net_lane *lane, bool is_added)
 {
     struct net_loop *loop = lane->options.loop;
     size_t others = is_added ? lane->awaited_count++ : --lane->awaited_count;
-    if (loop != NULL && lane->options.reserves_cores && others < lane->options.threads_max)
+    if (loop != nullptr && lane->options.reserves_cores && others < lane->options.threads_max)
         loop->cores_reserved = is_added ? loop->cores_reserved + 1 : loop->cores_reserved - 1;
-    if (lane->wake != NULL)
+    if (lane->wake != nullptr)
         net_wake_keep_loop(lane->wake, lane->awaited_count > 0);
 }
 
@@ -162,8 +162,8 @@ static struct call_report withdraw(struct net_call *call)
                                  .has_result = call->state == CALL_ENDED,
                                  .has_data = call->state != CALL_RUNNING};
     net_timer_free(call->timer);
-    call->timer = NULL;
-    if (call->task.done != NULL && !call->is_given_up)
+    call->timer = nullptr;
+    if (call->task.done != nullptr && !call->is_given_up)
         count_awaited(call->lane, false);
     call->is_given_up = true;
     if (report.has_data) {
@@ -178,7 +178,7 @@ static void deliver(const struct call_report *report)
 {
     if (report->has_data && !report->has_result)
         free_data(&report->task);
-    report->task.done(report->task.context, report->has_result ? report->task.data : NULL);
+    report->task.done(report->task.context, report->has_result ? report->task.data : nullptr);
 }
 
 // The first call of this state whose `done` may be called now. Needs the mutex.
@@ -186,10 +186,10 @@ static struct net_call *find_reportable(const struct net_lane *lane, enum call_s
 {
     struct net_call *call;
     TAILQ_FOREACH(call, &lane->calls[state], entry)
-    if (call->task.done != NULL && !call->is_given_up &&
+    if (call->task.done != nullptr && !call->is_given_up &&
         (state == CALL_ENDED || !call->is_committed))
         return call;
-    return NULL;
+    return nullptr;
 }
 
 // Reports the calls that are in `last` or a later state, oldest first. Their number is fixed at the
@@ -197,15 +197,15 @@ static struct net_call *find_reportable(const struct net_lane *lane, enum call_s
 static void report_calls(struct net_lane *lane, enum call_state last)
 {
     bool is_freed = false;
-    assert(lane->is_freed == NULL);
+    assert(lane->is_freed == nullptr);
     lane->is_freed = &is_freed;
     pthread_mutex_lock(&lane->mutex);
     size_t left = lane->counts[CALL_ENDED] + (last == CALL_ENDED ? 0 : count_unfinished(lane));
     for (; left > 0; left--) {
-        struct net_call *call = NULL;
-        for (int state = CALL_ENDED; call == NULL && state >= (int)last; state--)
+        struct net_call *call = nullptr;
+        for (int state = CALL_ENDED; call == nullptr && state >= (int)last; state--)
             call = find_reportable(lane, (enum call_state)state);
-        if (call == NULL)
+        if (call == nullptr)
             break;
         struct call_report report = withdraw(call);
         pthread_mutex_unlock(&lane->mutex);
@@ -215,7 +215,7 @@ static void report_calls(struct net_lane *lane, enum call_state last)
         pthread_mutex_lock(&lane->mutex);
     }
     pthread_mutex_unlock(&lane->mutex);
-    lane->is_freed = NULL;
+    lane->is_freed = nullptr;
 }
 
 static void on_wake(void *context)
@@ -244,14 +244,14 @@ struct net_lane *net_lane_new(const struct net_lane_options *options)
     lane->options.threads_max = options->threads_max > 0 ? options->threads_max : 1;
     lane->threads = memory_new(lane->options.threads_max, sizeof(*lane->threads));
     lane->users_count = 1;
-    pthread_mutex_init(&lane->mutex, NULL);
-    pthread_cond_init(&lane->has_work, NULL);
+    pthread_mutex_init(&lane->mutex, nullptr);
+    pthread_cond_init(&lane->has_work, nullptr);
     thread_condition_init(&lane->has_ended);
     for (size_t i = 0; i < CALL_STATES_COUNT; i++)
         TAILQ_INIT(&lane->calls[i]);
-    if (options->loop != NULL)
+    if (options->loop != nullptr)
         lane->wake = net_wake_new(options->loop, on_wake, lane);
-    if (lane->wake != NULL)
+    if (lane->wake != nullptr)
         net_wake_keep_loop(lane->wake, false);
     return lane;
 }
@@ -274,8 +274,9 @@ static bool provide_thread(struct net_lane *lane)
 bool net_lane_submit(struct net_lane *lane, const struct net_task *task)
 {
     struct net_loop *loop = lane->options.loop;
-    assert(task->data != NULL && (task->limit_ms == 0 || (loop != NULL && task->done != NULL)));
-    if (loop != NULL && lane->wake == NULL)
+    assert(task->data != nullptr &&
+           (task->limit_ms == 0 || (loop != nullptr && task->done != nullptr)));
+    if (loop != nullptr && lane->wake == nullptr)
         return false;
     struct net_call *call = memory_new(1, sizeof(*call));
     call->task = *task;
@@ -291,7 +292,7 @@ bool net_lane_submit(struct net_lane *lane, const struct net_task *task)
         return false;
     }
     pthread_cond_signal(&lane->has_work);
-    if (task->done != NULL)
+    if (task->done != nullptr)
         count_awaited(lane, true);
     if (task->limit_ms != 0) { // the call has a `done`, so only the loop can free it
         call->timer = net_timer_new(loop, on_limit, call);
@@ -341,9 +342,9 @@ static void drop_calls(struct net_lane *lane, enum call_state state)
 
 bool net_lane_free(struct net_lane *lane, int64_t wait_ms)
 {
-    if (lane == NULL)
+    if (lane == nullptr)
         return true;
-    if (lane->is_freed != NULL)
+    if (lane->is_freed != nullptr)
         *lane->is_freed = true;
     pthread_mutex_lock(&lane->mutex);
     lane->is_closed = true;
@@ -355,11 +356,11 @@ bool net_lane_free(struct net_lane *lane, int64_t wait_ms)
     drop_calls(lane, CALL_ENDED);
     drop_calls(lane, CALL_WAITING);
     net_wake_free(lane->wake);
-    lane->wake = NULL;
+    lane->wake = nullptr;
     pthread_mutex_unlock(&lane->mutex);
     for (size_t i = 0; i < lane->threads_count; i++) {
         if (is_idle)
-            pthread_join(lane->threads[i].id, NULL);
+            pthread_join(lane->threads[i].id, nullptr);
         else
             pthread_detach(lane->threads[i].id);
     }

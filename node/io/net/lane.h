@@ -22,13 +22,14 @@ typedef void net_task_run(void *data, struct net_call *call);
 
 struct net_task {
     net_task_run *run;
-    // Called once on the loop, in a later turn; may submit tasks and free the lane. `data` is NULL
-    // if the task was given up. Without this callback, free_data follows `run` on its thread.
+    // Called once on the loop, in a later turn; may submit tasks and free the lane. `data` is
+    // nullptr if the task was given up. Without this callback, free_data follows `run` on its
+    // thread.
     void (*done)(void *context, void *data);
-    // Runs on the lane's thread if the task was given up while it ran. May be NULL.
+    // Runs on the lane's thread if the task was given up while it ran. May be nullptr.
     void (*free_data)(void *data);
     void *context;
-    void *data;       // not NULL
+    void *data;       // not nullptr
     int64_t limit_ms; // the task is given up this long after its submission; 0: never
     size_t load;      // counts against load_max, for example in bytes; 0 counts as 1
 };
@@ -56,7 +57,7 @@ bool net_lane_wait(struct net_lane *lane, int64_t wait_ms);
 void net_lane_settle(struct net_lane *lane);
 // Drops waiting tasks and waits at most wait_ms for running ones. Calls free_data, never `done`.
 // False if a task still runs: all that it uses except its data must then stay until the process
-// ends. Accepts NULL.
+// ends. Accepts nullptr.
 bool net_lane_free(struct net_lane *lane, int64_t wait_ms);
 
 // For `run`, before a step that cannot be undone. False if the task was given up; after true it is

@@ -10,7 +10,7 @@
 
 // Many miners may reconnect at once. The system may lower this value: see net_backlog_max.
 #define BACKLOG      65535
-#define PATH_MAX_LEN (sizeof(((struct sockaddr_un *)NULL)->sun_path) - 1)
+#define PATH_MAX_LEN (sizeof(((struct sockaddr_un *)nullptr)->sun_path) - 1)
 
 struct net_listener {
     union {
@@ -95,7 +95,7 @@ static bool is_beyond_limits(struct net_listener *listener, struct net_connectio
                   LOG_TEXT("listener", listener->address),
                   LOG_I64("limit", listener->descriptor_max));
     }
-    if (listener->options.starved != NULL)
+    if (listener->options.starved != nullptr)
         listener->options.starved(listener->options.context, connection);
     return true;
 }
@@ -103,7 +103,7 @@ static bool is_beyond_limits(struct net_listener *listener, struct net_connectio
 // A listener is freed after its last connection.
 bool net_connection_is_proxied(const struct net_connection *connection)
 {
-    return connection->listener != NULL && connection->listener->options.is_proxied;
+    return connection->listener != nullptr && connection->listener->options.is_proxied;
 }
 
 void net_listener_hand_on(struct net_connection *connection)
@@ -122,7 +122,7 @@ void net_listener_refuse_source(struct net_connection *connection, const char *r
     char peer[NET_ADDRESS_TEXT_SIZE];
     net_address_to_text(&connection->peer, peer);
     bool is_repeated =
-        listener->refusal_logged != NULL && strcmp(listener->refusal_logged, reason) == 0;
+        listener->refusal_logged != nullptr && strcmp(listener->refusal_logged, reason) == 0;
     log_event(listener->options.log, is_repeated ? LOG_DEBUG : LOG_WARN, "net",
               "connection refused, no valid PROXY header", LOG_TEXT("listener", listener->address),
               LOG_TEXT("peer", peer), LOG_TEXT("reason", reason));
@@ -246,7 +246,7 @@ struct net_listener *net_listener_open(struct net_loop *loop,
                   "cannot listen on \"%s\": write an address and a port such as 0.0.0.0:3333, "
                   "[::1]:3333 or *:3333, or unix:/path/to/socket",
                   options->address);
-        return NULL;
+        return nullptr;
     }
     struct net_listener *listener = memory_new(1, sizeof(*listener));
     listener->loop = loop;
@@ -255,12 +255,12 @@ struct net_listener *net_listener_open(struct net_loop *loop,
     listener->descriptor_max = descriptor_limit(options->is_patient);
     listener->retry = net_timer_new(loop, on_retry, listener);
     int result =
-        target.path != NULL ? bind_unix(listener, target.path) : bind_tcp(listener, &target);
+        target.path != nullptr ? bind_unix(listener, target.path) : bind_tcp(listener, &target);
     listener->uv.handle.data = listener;
     if (result != 0) {
         net_describe_error(error, "listen on", options->address, result);
         net_listener_close(listener);
-        return NULL;
+        return nullptr;
     }
     return listener;
 }
@@ -269,20 +269,20 @@ size_t net_backlog_max(void)
 {
     char text[32] = "";
     FILE *file = fopen("/proc/sys/net/core/somaxconn", "r");
-    if (file == NULL)
+    if (file == nullptr)
         return BACKLOG;
     const char *read = fgets(text, sizeof(text), file);
     fclose(file);
-    return read == NULL ? BACKLOG : strtoul(text, NULL, 10);
+    return read == nullptr ? BACKLOG : strtoul(text, nullptr, 10);
 }
 
 void net_listener_close(struct net_listener *listener)
 {
-    if (listener == NULL || listener->is_closed)
+    if (listener == nullptr || listener->is_closed)
         return;
     listener->is_closed = true;
     net_timer_free(listener->retry);
-    if (listener->path != NULL)
+    if (listener->path != nullptr)
         net_unix_remove(listener->path);
     uv_close(&listener->uv.handle, on_listener_closed);
 }
@@ -292,8 +292,8 @@ struct net_connection *net_listener_adopt(struct net_listener *listener, int des
 {
     struct net_connection *connection =
         net_connection_of_socket(listener->loop, descriptor, listener->options.send_bytes_max);
-    if (connection == NULL)
-        return NULL;
+    if (connection == nullptr)
+        return nullptr;
     connection->listener = listener;
     connection->peer = *peer; // a load balancer may have sent it
     connection->is_patient = listener->options.is_patient;

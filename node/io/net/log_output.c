@@ -102,7 +102,7 @@ static void write_queued(void *data, struct net_call *)
 static void on_crash(int number)
 {
     struct timespec wait = {.tv_nsec = CRASH_WAIT_MS * 1000000L};
-    nanosleep(&wait, NULL);
+    nanosleep(&wait, nullptr);
     raise(number);
 }
 
@@ -146,8 +146,8 @@ struct log_output *log_output_new(int file, enum log_level level_max, enum log_f
     for (size_t i = 0; i < sizeof(faults) / sizeof(faults[0]); i++) {
         struct sigaction before, waiting = {.sa_handler = on_crash, .sa_flags = (int)SA_RESETHAND};
         // Keep the handler of a sanitizer.
-        if (sigaction(faults[i], NULL, &before) == 0 && before.sa_handler == SIG_DFL)
-            sigaction(faults[i], &waiting, NULL);
+        if (sigaction(faults[i], nullptr, &before) == 0 && before.sa_handler == SIG_DFL)
+            sigaction(faults[i], &waiting, nullptr);
     }
     return output;
 }
@@ -164,7 +164,7 @@ uint64_t log_output_dropped(const struct log_output *output)
 
 void log_output_free(struct log_output *output)
 {
-    if (output == NULL)
+    if (output == nullptr)
         return;
     (void)net_lane_wait(output->lane, LAST_WAIT_MS);
     if (!net_lane_free(output->lane, 0)) // a blocked thread still uses the output

@@ -13,7 +13,7 @@ struct log_output;
 struct log_output *log_output_new(int file, enum log_level level_max, enum log_form form);
 struct log *log_output_log(const struct log_output *output);  // valid as long as the output
 uint64_t log_output_dropped(const struct log_output *output); // lines since the start
-// Writes buffered lines, waiting at most three seconds. Accepts NULL.
+// Writes buffered lines, waiting at most three seconds. Accepts nullptr.
 void log_output_free(struct log_output *output);
 
 #endif

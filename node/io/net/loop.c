@@ -35,7 +35,7 @@ struct now net_loop_now(struct net_loop *loop)
     int64_t mono_ms = (int64_t)uv_now(&loop->uv);
     if (loop->now.mono.ms != mono_ms) {
         loop->now.mono.ms = mono_ms;
-        loop->now.wall = net_wall_clock(NULL);
+        loop->now.wall = net_wall_clock(nullptr);
     }
     return loop->now;
 }
@@ -70,7 +70,7 @@ struct net_loop *net_loop_new(void)
     if (result != 0) {
         free(loop);
         errno = -result;
-        return NULL;
+        return nullptr;
     }
     uv_loop_configure(&loop->uv, UV_METRICS_IDLE_TIME);
     // Writing to a closed connection returns an error instead of ending the process
@@ -86,7 +86,7 @@ struct net_loop *net_loop_new(void)
     if (result != 0) {
         net_loop_free(loop);
         errno = -result;
-        return NULL;
+        return nullptr;
     }
     return loop;
 }
@@ -105,11 +105,11 @@ void net_loop_stop(struct net_loop *loop)
 
 void net_loop_free(struct net_loop *loop)
 {
-    if (loop == NULL)
+    if (loop == nullptr)
         return;
-    uv_close((uv_handle_t *)&loop->turn_end, NULL);
+    uv_close((uv_handle_t *)&loop->turn_end, nullptr);
     for (size_t i = 0; loop->has_signals && i < 3; i++)
-        uv_close((uv_handle_t *)&loop->signals.handles[i], NULL);
+        uv_close((uv_handle_t *)&loop->signals.handles[i], nullptr);
     struct net_connection *at;
     LIST_FOREACH(at, &loop->connections, list_entry)
         net_connection_fail(at, "shutting down");
@@ -117,7 +117,7 @@ void net_loop_free(struct net_loop *loop)
     while (uv_run(&loop->uv, UV_RUN_DEFAULT) != 0) {
     }
     // Kept until here because timers were still freed and started
-    uv_close((uv_handle_t *)&loop->next_turn, NULL);
+    uv_close((uv_handle_t *)&loop->next_turn, nullptr);
     net_turn_close(loop);
     net_writers_free(loop->writers);
     uv_run(&loop->uv, UV_RUN_DEFAULT);
@@ -162,7 +162,7 @@ static void on_timer(uv_timer_t *handle)
     struct net_timer *timer = handle->data;
     struct net_loop *loop = timer->loop;
     loop->is_firing = true;
-    if (timer->fired != NULL)
+    if (timer->fired != nullptr)
         timer->fired(timer->context, net_loop_now(loop)); // may free the timer
     loop->is_firing = false;
 }
@@ -171,7 +171,7 @@ static void on_next_turn(uv_idle_t *handle)
 {
     struct net_loop *loop = handle->data;
     uv_idle_stop(handle);
-    while (loop->overdue != NULL) {
+    while (loop->overdue != nullptr) {
         struct net_timer *timer = loop->overdue;
         loop->overdue = timer->next;
         uv_timer_start(&timer->handle, on_timer, 0, 0);
@@ -182,16 +182,16 @@ static void on_turn_end(uv_prepare_t *handle)
 {
     struct net_loop *loop = handle->data;
     net_turn_end(loop);
-    if (loop->turn_ended != NULL)
+    if (loop->turn_ended != nullptr)
         loop->turn_ended(loop->turn_context, net_loop_now(loop));
 }
 
 void net_timer_stop(struct net_timer *timer)
 {
     struct net_timer **at = &timer->loop->overdue;
-    while (*at != NULL && *at != timer)
+    while (*at != nullptr && *at != timer)
         at = &(*at)->next;
-    if (*at != NULL)
+    if (*at != nullptr)
         *at = timer->next;
     uv_timer_stop(&timer->handle);
 }
@@ -212,9 +212,9 @@ void net_timer_start(struct net_timer *timer, struct mono_time deadline)
     // libuv 1.44 fires a timer that another timer starts for the current time in the same turn.
     // Work split into pieces would then run without giving other events a turn.
     struct net_timer **end = &loop->overdue;
-    while (*end != NULL)
+    while (*end != nullptr)
         end = &(*end)->next;
-    timer->next = NULL;
+    timer->next = nullptr;
     *end = timer;
     uv_idle_start(&loop->next_turn, on_next_turn);
 }
@@ -226,7 +226,7 @@ void net_handle_free(uv_handle_t *handle)
 
 void net_timer_free(struct net_timer *timer)
 {
-    if (timer != NULL) {
+    if (timer != nullptr) {
         net_timer_stop(timer);
         uv_close((uv_handle_t *)&timer->handle, net_handle_free);
     }
@@ -270,7 +270,7 @@ struct net_wake *net_wake_new(struct net_loop *loop, net_wake_woken *woken, void
     struct net_wake *wake = memory_new(1, sizeof(*wake));
     if (uv_async_init(&loop->uv, &wake->handle, on_wake) != 0) {
         free(wake);
-        return NULL;
+        return nullptr;
     }
     wake->handle.data = wake;
     wake->woken = woken;
@@ -293,7 +293,7 @@ void net_wake_keep_loop(struct net_wake *wake, bool keeps)
 
 void net_wake_free(struct net_wake *wake)
 {
-    if (wake != NULL)
+    if (wake != nullptr)
         uv_close((uv_handle_t *)&wake->handle, net_handle_free);
 }
 

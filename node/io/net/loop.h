@@ -13,7 +13,7 @@
 
 struct net_loop;
 
-// NULL if the system lacks resources; errno names them. Makes the process ignore SIGPIPE.
+// nullptr if the system lacks resources; errno names them. Makes the process ignore SIGPIPE.
 struct net_loop *net_loop_new(void);
 // Runs until net_loop_stop, or until no event is possible any more.
 void net_loop_run(struct net_loop *loop);
@@ -27,7 +27,7 @@ struct now net_loop_now(struct net_loop *loop);
 // Reads the clocks again within a turn that took long.
 void net_loop_renew_now(struct net_loop *loop);
 
-// The loop's proxy state (proxy.h); never NULL.
+// The loop's proxy state (proxy.h); never nullptr.
 struct net_proxy *net_loop_proxy(struct net_loop *loop);
 
 // The current monotonic time in nanoseconds, for measuring durations. Its zero differs from that of
@@ -37,11 +37,11 @@ uint64_t net_clock_ns(void);
 uint64_t net_loop_idle_ns(const struct net_loop *loop);
 
 // Sets the callback at the end of each turn, before the loop sleeps: used to ask engines for their
-// next deadline and to start timers. One callback per loop; NULL removes it.
+// next deadline and to start timers. One callback per loop; nullptr removes it.
 typedef void net_turn_ended(void *context, struct now now);
 void net_loop_each_turn(struct net_loop *loop, net_turn_ended *turn_ended, void *context);
 
-// A one-shot timer. If `fired` is NULL, it only causes a turn of the loop.
+// A one-shot timer. If `fired` is nullptr, it only causes a turn of the loop.
 struct net_timer;
 typedef void net_timer_fired(void *context, struct now now);
 struct net_timer *net_timer_new(struct net_loop *loop, net_timer_fired *fired, void *context);
@@ -65,7 +65,7 @@ bool net_loop_catch_signals(struct net_loop *loop, net_signal_caught *caught, vo
 // `woken`.
 struct net_wake;
 typedef void net_wake_woken(void *context);
-// NULL if the system lacks resources.
+// nullptr if the system lacks resources.
 struct net_wake *net_wake_new(struct net_loop *loop, net_wake_woken *woken, void *context);
 void net_wake_send(struct net_wake *wake); // from any thread; never blocks
 void net_wake_free(struct net_wake *wake); // only when no other thread can use it

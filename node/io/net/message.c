@@ -63,7 +63,7 @@ enum net_message_result net_message_receive(int socket, int64_t wait_ms,
         return NET_MESSAGE_ENDED;
     message->text[size] = '\0';
     const struct cmsghdr *rights = CMSG_FIRSTHDR(&header);
-    if (rights != NULL && rights->cmsg_level == SOL_SOCKET && rights->cmsg_type == SCM_RIGHTS) {
+    if (rights != nullptr && rights->cmsg_level == SOL_SOCKET && rights->cmsg_type == SCM_RIGHTS) {
         message->files_count = (rights->cmsg_len - CMSG_LEN(0)) / sizeof(int);
         memcpy(message->files, CMSG_DATA(rights), message->files_count * sizeof(int));
     }

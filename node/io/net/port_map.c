@@ -14,7 +14,7 @@ struct talk {
     bool was_mapped;
     // Only verify the mapping. If it is gone, the flag is cleared and the port is mapped again.
     bool is_check;
-    char *router_url; // NULL: search the local network
+    char *router_url; // nullptr: search the local network
     struct router router;
     struct router_mapping mapping; // to be added or removed
     bool is_mapped;
@@ -50,7 +50,7 @@ static void talk_free(void *data)
 static void talk_run(void *data, struct net_call *)
 {
     struct talk *talk = data;
-    if (talk->router_url == NULL && !router_has_route(&talk->failure.reason))
+    if (talk->router_url == nullptr && !router_has_route(&talk->failure.reason))
         return;
     if (talk->is_removal) {
         router_unmap(&talk->router, talk->mapping.wanted);
@@ -96,7 +96,7 @@ static void begin_talk(struct net_port_map *map, bool is_removal)
     talk->mapping.wanted = map->outside.port != 0 ? map->outside.port : map->port;
     memcpy(talk->mapping.holder, map->router.own_address, sizeof(talk->mapping.holder));
     talk->mapping.lease_s = map->lease_s;
-    if (map->router_url != NULL)
+    if (map->router_url != nullptr)
         talk->router_url = memory_copy(map->router_url, strlen(map->router_url) + 1);
     map->is_talking = net_lane_submit(map->talks, &task);
     if (map->is_talking)
@@ -149,7 +149,7 @@ static void on_talk_done(void *context, void *data)
 {
     struct net_port_map *map = context;
     map->is_talking = false;
-    if (data != NULL) {
+    if (data != nullptr) {
         receive_talk(map, data);
         talk_free(data);
     } else if (!map->is_stopping) {
@@ -175,7 +175,7 @@ struct net_port_map *net_port_map_new(struct net_loop *loop,
     map->port = options->port;
     map->lease_s = options->lease_s > 0 ? options->lease_s : NET_PORT_MAP_LEASE_S;
     map->check_ms = options->check_ms > 0 ? options->check_ms : CHECK_MS;
-    if (options->router_url != NULL)
+    if (options->router_url != nullptr)
         map->router_url = memory_copy(options->router_url, strlen(options->router_url) + 1);
     map->talks = net_lane_new(&(struct net_lane_options){.loop = loop, .load_max = 1});
     map->timer = net_timer_new(loop, on_timer, map);
@@ -185,7 +185,7 @@ struct net_port_map *net_port_map_new(struct net_loop *loop,
 
 void net_port_map_stop(struct net_port_map *map)
 {
-    if (map == NULL || map->is_stopping)
+    if (map == nullptr || map->is_stopping)
         return;
     map->is_stopping = true;
     net_timer_stop(map->timer);
@@ -195,7 +195,7 @@ void net_port_map_stop(struct net_port_map *map)
 
 void net_port_map_free(struct net_port_map *map)
 {
-    if (map == NULL)
+    if (map == nullptr)
         return;
     map->is_stopping = true;
     (void)net_lane_free(map->talks, 0); // a running exchange uses only its own data

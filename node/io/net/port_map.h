@@ -44,7 +44,7 @@ struct net_port_map_options {
     uint16_t port;
     uint32_t lease_s;       // 0: NET_PORT_MAP_LEASE_S
     int64_t check_ms;       // 0: a minute
-    const char *router_url; // URL of its description, copied; NULL: search the local network
+    const char *router_url; // URL of its description, copied; nullptr: search the local network
     struct net_port_map_events events;
 };
 
@@ -54,6 +54,6 @@ struct net_port_map *net_port_map_new(struct net_loop *loop,
 // Starts to remove the mapping. No event follows.
 void net_port_map_stop(struct net_port_map *map);
 // Does not wait for the router. An unanswered request ends by itself, a mapping with its lease.
-void net_port_map_free(struct net_port_map *map); // accepts NULL
+void net_port_map_free(struct net_port_map *map); // accepts nullptr
 
 #endif

@@ -31,13 +31,13 @@ static void select_environment(char *environment[VARIABLES_MAX + 1], char *proxy
 {
     static const char *const kept[] = {"TZ=", "LANG=", "HOME="};
     size_t count = 1;
-    if (proxy != NULL)
+    if (proxy != nullptr)
         environment[count++] = proxy;
     for (size_t i = 0; i < sizeof(kept) / sizeof(kept[0]); i++) {
         char **entry = environ;
-        while (*entry != NULL && strncmp(*entry, kept[i], strlen(kept[i])) != 0)
+        while (*entry != nullptr && strncmp(*entry, kept[i], strlen(kept[i])) != 0)
             entry++;
-        if (*entry != NULL)
+        if (*entry != nullptr)
             environment[count++] = *entry;
     }
 }
@@ -60,14 +60,14 @@ static int spawn(const struct program_call *call, int input, int errors, pid_t *
     const char *path = call->path;
     char proxy[PATH_MAX];
     char name[PATH_MAX], search_path[] = SEARCH_PATH;
-    char *arguments[] = {name, NULL}, *environment[VARIABLES_MAX + 1] = {search_path};
+    char *arguments[] = {name, nullptr}, *environment[VARIABLES_MAX + 1] = {search_path};
     posix_spawn_file_actions_t actions;
     posix_spawnattr_t attributes;
     sigset_t none, all;
     snprintf(name, sizeof(name), "%s", path);
-    if (call->proxy_url != NULL)
+    if (call->proxy_url != nullptr)
         snprintf(proxy, sizeof(proxy), "ALL_PROXY=%s", call->proxy_url);
-    select_environment(environment, call->proxy_url != NULL ? proxy : NULL);
+    select_environment(environment, call->proxy_url != nullptr ? proxy : nullptr);
     sigemptyset(&none);
     sigfillset(&all);
     posix_spawn_file_actions_init(&actions);
@@ -120,7 +120,7 @@ static bool has_ended(pid_t pid)
 static bool is_too_late(const struct program_call *call, uint64_t began_ns)
 {
     return (uv_hrtime() - began_ns) / 1000000 >= (uint64_t)call->timeout_ms ||
-           (call->is_cancelled != NULL && atomic_load(call->is_cancelled));
+           (call->is_cancelled != nullptr && atomic_load(call->is_cancelled));
 }
 
 static int await(const struct program_call *call, pid_t pid, int errors_file,
@@ -140,7 +140,7 @@ static int await(const struct program_call *call, pid_t pid, int errors_file,
     while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
         continue;
     // As process 1 of a container, the node inherits the program's children.
-    while (waitpid(-pid, NULL, 0) > 0 || errno == EINTR)
+    while (waitpid(-pid, nullptr, 0) > 0 || errno == EINTR)
         continue;
     if (WIFEXITED(status))
         snprintf(end, sizeof(end), "exit status %d", WEXITSTATUS(status));

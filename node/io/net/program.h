@@ -13,10 +13,10 @@
 
 struct program_call {
     const char *path;
-    const char *proxy_url;   // for its variable ALL_PROXY, which curl and others obey; may be NULL
+    const char *proxy_url; // for its variable ALL_PROXY, which curl and others obey; may be nullptr
     struct bytes_view input; // its standard input
     int64_t timeout_ms;
-    const atomic_bool *is_cancelled; // ends it soon; may be NULL
+    const atomic_bool *is_cancelled; // ends it soon; may be nullptr
 };
 
 // Returns its exit status, or -1 if it has none. `answer` says how it ended, with the last line of

@@ -61,8 +61,8 @@ static void on_received(void *context, struct net_connection *connection, const 
     free_proxied(proxied);
     // Pass the connection on as if it had just been accepted, then the bytes after the header.
     net_connection_pause(connection, true);
-    connection->events = NULL;
-    connection->context = NULL;
+    connection->events = nullptr;
+    connection->context = nullptr;
     net_listener_hand_on(connection);
     if (remainder > 0 && connection->state == CONNECTION_OPEN)
         connection->events->received(connection->context, connection, data + size - remainder,

@@ -65,13 +65,13 @@ static bool is_direct(enum net_party party, const char *host)
 const struct net_proxy *net_proxy_find(struct net_loop *loop, enum net_party party,
                                        const char *host)
 {
-    return !net_proxy_is_set(loop) || is_direct(party, host) ? NULL : net_loop_proxy(loop);
+    return !net_proxy_is_set(loop) || is_direct(party, host) ? nullptr : net_loop_proxy(loop);
 }
 
 struct net_connection *net_connect(struct net_loop *loop, const struct net_connect_options *options,
                                    const struct net_connection_events *events, void *context)
 {
-    return net_proxy_find(loop, options->party, options->host) == NULL
+    return net_proxy_find(loop, options->party, options->host) == nullptr
                ? net_dial(loop, options, events, context)
                : net_proxy_dial(loop, options, events, context);
 }
@@ -81,7 +81,7 @@ struct net_resolve *net_resolve_begin(struct net_loop *loop, const char *host, u
 {
     struct ip ip;
     if (host_port_is_onion(host) || (net_proxy_is_set(loop) && !ip_parse(host, &ip)))
-        return NULL;
+        return nullptr;
     return net_resolve_directly(loop, host, port, resolved, context);
 }
 
@@ -94,7 +94,7 @@ void net_proxy_login(const struct net_proxy *proxy, const char *group,
         memcpy(password, proxy->url.password, PROXY_URL_PART_SIZE);
         return;
     }
-    if (group == NULL)
+    if (group == nullptr)
         randombytes_buf(bytes, sizeof(bytes));
     else
         crypto_generichash(bytes, sizeof(bytes), (const uint8_t *)group, strlen(group),
@@ -105,7 +105,7 @@ void net_proxy_login(const struct net_proxy *proxy, const char *group,
 
 static void log_state(struct net_proxy *proxy, struct now now)
 {
-    if (proxy->log == NULL ||
+    if (proxy->log == nullptr ||
         !log_budget_take(&proxy->log_budget, proxy->log, "proxy", "the proxy", now))
         return;
     if (proxy->view.state == NET_PROXY_UP)

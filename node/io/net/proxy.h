@@ -47,7 +47,7 @@ struct net_proxy {
     struct proxy_url url;
     uint8_t isolation_key[32];
     struct mono_time tried_at; // the end of the latest handshake
-    struct log *log;           // NULL unless a net_proxy_monitor exists
+    struct log *log;           // nullptr unless a net_proxy_monitor exists
     struct log_budget log_budget;
 };
 
@@ -57,8 +57,8 @@ void net_proxy_set(struct net_loop *loop, const char *url);
 bool net_proxy_is_set(struct net_loop *loop);
 // Notes for the view whether the next start will have a proxy.
 void net_proxy_await(struct net_loop *loop, bool is_configured);
-// The proxy that a connection to this host must use; NULL if it is direct. `host` is a name or an
-// IP address without brackets. Looks up no name.
+// The proxy that a connection to this host must use; nullptr if it is direct. `host` is a name or
+// an IP address without brackets. Looks up no name.
 const struct net_proxy *net_proxy_find(struct net_loop *loop, enum net_party party,
                                        const char *host);
 // True if the host is an onion address and the loop has no proxy.
@@ -66,14 +66,14 @@ bool net_proxy_is_lacking(struct net_loop *loop, const char *host);
 // True for the addresses at which NET_PARTY_OWN stays direct.
 bool net_proxy_is_private(const struct ip *ip);
 // The user and password for a connection: those of the URL, or else random ones, because Tor gives
-// each pair a circuit of its own. Connections with the same `group` get the same pair; NULL: a new
-// one.
+// each pair a circuit of its own. Connections with the same `group` get the same pair; nullptr: a
+// new one.
 void net_proxy_login(const struct net_proxy *proxy, const char *group,
                      char user[PROXY_URL_PART_SIZE], char password[PROXY_URL_PART_SIZE]);
 
 // Keeps the state current while the loop makes no connections, by handshakes without a target, and
 // logs its changes. The first handshake begins in the next turn; `tried` follows each of them, may
-// be NULL, and may stop the loop. NULL without a proxy.
+// be nullptr, and may stop the loop. nullptr without a proxy.
 struct net_proxy_monitor;
 struct net_proxy_monitor *net_proxy_monitor_new(struct net_loop *loop, struct log *log,
                                                 void (*tried)(void *context), void *context);

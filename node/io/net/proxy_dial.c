@@ -79,7 +79,7 @@ static void pass_on(struct handshake *handshake, struct reader *remainder)
         net_loop_proxy(handshake->loop)->view.unreached_count = 0;
     free_handshake(handshake);
     net_connection_hand_over(connection, events, context);
-    if (events->connected != NULL)
+    if (events->connected != nullptr)
         events->connected(context, connection);
     size_t size = remainder->left;
     if (size > 0 && !net_connection_is_ending(connection))
@@ -160,7 +160,7 @@ struct net_connection *net_proxy_dial(struct net_loop *loop,
                                     .deadline = mono_after(now, timeout_ms + NET_PROXY_EXTRA_MS),
                                     .socks.port = options->port};
     snprintf(handshake->socks.host, sizeof(handshake->socks.host), "%s", options->host);
-    net_proxy_login(proxy, NULL, handshake->socks.user, handshake->socks.password);
+    net_proxy_login(proxy, nullptr, handshake->socks.user, handshake->socks.password);
     net_timer_start(handshake->timer, mono_after(now, LOGIN_MS));
     const struct net_connect_options to_proxy = {.host = proxy->url.host,
                                                  .port = proxy->url.port,

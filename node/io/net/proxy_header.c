@@ -53,7 +53,7 @@ static bool read_address(const char *ip, const char *port, int family, struct ne
     char text[TEXT_SIZE_MAX + 4];
     struct net_target target;
     snprintf(text, sizeof(text), family == AF_INET6 ? "[%s]:%s" : "%s:%s", ip, port);
-    if (!net_target_parse(text, &target) || target.path != NULL || target.is_any_family ||
+    if (!net_target_parse(text, &target) || target.path != nullptr || target.is_any_family ||
         target.address.ss_family != family)
         return false;
     net_address_from_socket((const struct sockaddr *)&target.address, address);
@@ -87,7 +87,7 @@ static enum proxy_header_result read_text(const uint8_t *bytes, size_t size,
     memcpy(line, bytes, kept);
     line[kept] = '\0';
     char *end = strstr(line, "\r\n");
-    if (end == NULL)
+    if (end == nullptr)
         return kept < TEXT_SIZE_MAX && strlen(line) == kept ? PROXY_HEADER_SHORT
                                                             : PROXY_HEADER_BAD_LINE;
     *end = '\0';

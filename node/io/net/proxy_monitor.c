@@ -8,7 +8,7 @@
 
 struct net_proxy_monitor {
     struct net_loop *loop;
-    struct net_timer *timer;           // NULL after net_proxy_monitor_free
+    struct net_timer *timer;           // nullptr after net_proxy_monitor_free
     struct net_connection *connection; // of the running handshake; its end may free the monitor
     void (*tried)(void *context);
     void *context;
@@ -22,13 +22,13 @@ static void on_connected(void *, struct net_connection *connection)
 static void on_closed(void *context, struct net_connection *, const char *)
 {
     struct net_proxy_monitor *monitor = context;
-    monitor->connection = NULL;
-    if (monitor->timer == NULL) {
+    monitor->connection = nullptr;
+    if (monitor->timer == nullptr) {
         free(monitor);
         return;
     }
     net_timer_start(monitor->timer, mono_after(net_loop_now(monitor->loop).mono, CHECK_MS));
-    if (monitor->tried != NULL)
+    if (monitor->tried != nullptr)
         monitor->tried(monitor->context);
 }
 
@@ -50,7 +50,7 @@ struct net_proxy_monitor *net_proxy_monitor_new(struct net_loop *loop, struct lo
                                                 void (*tried)(void *context), void *context)
 {
     if (!net_proxy_is_set(loop))
-        return NULL;
+        return nullptr;
     struct net_proxy_monitor *monitor = memory_new(1, sizeof(*monitor));
     *monitor = (struct net_proxy_monitor){.loop = loop,
                                           .timer = net_timer_new(loop, on_timer, monitor),
@@ -63,12 +63,12 @@ struct net_proxy_monitor *net_proxy_monitor_new(struct net_loop *loop, struct lo
 
 void net_proxy_monitor_free(struct net_proxy_monitor *monitor)
 {
-    if (monitor == NULL)
+    if (monitor == nullptr)
         return;
-    net_loop_proxy(monitor->loop)->log = NULL;
+    net_loop_proxy(monitor->loop)->log = nullptr;
     net_timer_free(monitor->timer);
-    monitor->timer = NULL;
-    if (monitor->connection != NULL)
+    monitor->timer = nullptr;
+    if (monitor->connection != nullptr)
         net_connection_reset(monitor->connection);
     else
         free(monitor);

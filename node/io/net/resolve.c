@@ -29,7 +29,7 @@ struct name_lookup {
 static size_t gather(const struct addrinfo *from, struct net_address out[NET_RESOLVED_MAX])
 {
     size_t count = 0;
-    for (; from != NULL && count < NET_RESOLVED_MAX; from = from->ai_next) {
+    for (; from != nullptr && count < NET_RESOLVED_MAX; from = from->ai_next) {
         bool is_new = true;
         net_address_from_socket(from->ai_addr, &out[count]);
         for (size_t i = 0; i < count; i++)
@@ -50,7 +50,7 @@ static void run(void *data, struct net_call *)
     lookup->status = uv_loop_init(&own);
     if (lookup->status != 0)
         return;
-    lookup->status = uv_getaddrinfo(&own, &request, NULL, lookup->host, lookup->port, &hints);
+    lookup->status = uv_getaddrinfo(&own, &request, nullptr, lookup->host, lookup->port, &hints);
     lookup->count = gather(request.addrinfo, lookup->found);
     uv_freeaddrinfo(request.addrinfo);
     uv_loop_close(&own);
@@ -83,12 +83,12 @@ struct net_resolve *net_resolve_directly(struct net_loop *loop, const char *host
         return resolve;
     free(lookup);
     net_resolve_cancel(resolve);
-    return NULL;
+    return nullptr;
 }
 
 void net_resolve_cancel(struct net_resolve *resolve)
 {
-    if (resolve != NULL)
+    if (resolve != nullptr)
         (void)net_lane_free(resolve->lane, 0);
     free(resolve);
 }

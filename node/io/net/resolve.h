@@ -15,8 +15,8 @@ struct net_resolve;
 typedef void net_resolved(void *context, const struct net_address *addresses, size_t count,
                           const char *reason);
 
-// `host` is a name or an IP literal (IPv6 without brackets). NULL if it cannot be a host name, for
-// an onion address, for any name on a loop with a proxy, and if the system provides no thread.
+// `host` is a name or an IP literal (IPv6 without brackets). nullptr if it cannot be a host name,
+// for an onion address, for any name on a loop with a proxy, and if the system provides no thread.
 struct net_resolve *net_resolve_begin(struct net_loop *loop, const char *host, uint16_t port,
                                       net_resolved *resolved, void *context);
 // Cancels the request without waiting; `resolved` is not called. Only valid before that call.

@@ -38,7 +38,7 @@ static bool fail(struct net_port_map_failure *failure, enum net_port_map_cause c
 
 static bool copy_text(char *out, size_t capacity, const char *text)
 {
-    int size = snprintf(out, capacity, "%s", text == NULL ? "" : text);
+    int size = snprintf(out, capacity, "%s", text == nullptr ? "" : text);
     return size > 0 && (size_t)size < capacity;
 }
 
@@ -91,12 +91,12 @@ bool router_find(struct router *router, const char *url, struct net_port_map_fai
     struct IGDdatas data = {};
     int found = 0;
     *router = (struct router){};
-    if (url != NULL) {
+    if (url != nullptr) {
         found = UPNP_GetIGDFromUrl(url, &urls, &data, router->own_address, ROUTER_ADDRESS_SIZE);
     } else {
         int error = 0;
-        struct UPNPDev *devices =
-            upnpDiscover(DISCOVERY_MS, NULL, NULL, UPNP_LOCAL_PORT_ANY, 0, TIME_TO_LIVE, &error);
+        struct UPNPDev *devices = upnpDiscover(DISCOVERY_MS, nullptr, nullptr, UPNP_LOCAL_PORT_ANY,
+                                               0, TIME_TO_LIVE, &error);
         found = find_connected(devices, &urls, &data, router->own_address, ROUTER_ADDRESS_SIZE);
         freeUPNPDevlist(devices);
     }
@@ -111,7 +111,7 @@ bool router_locate(struct router *router)
 {
     char own[ROUTER_ADDRESS_SIZE] = "";
     int size;
-    free(miniwget_getaddr(router->description_url, &size, own, sizeof(own), 0, NULL));
+    free(miniwget_getaddr(router->description_url, &size, own, sizeof(own), 0, nullptr));
     return copy_text(router->own_address, sizeof(router->own_address), own);
 }
 
@@ -131,16 +131,17 @@ static bool request_entry(const struct router *router, uint16_t outside_port, co
     snprintf(outside, sizeof(outside), "%u", (unsigned)outside_port);
     *entry = (struct upnp_entry){};
     return UPNP_GetSpecificPortMappingEntry(router->control_url, router->service, outside, protocol,
-                                            NULL, entry->client, entry->inside, entry->description,
-                                            entry->enabled, entry->lease) == UPNPCOMMAND_SUCCESS;
+                                            nullptr, entry->client, entry->inside,
+                                            entry->description, entry->enabled,
+                                            entry->lease) == UPNPCOMMAND_SUCCESS;
 }
 
 static bool delete_entry(const struct router *router, uint16_t outside_port, const char *protocol)
 {
     char outside[8];
     snprintf(outside, sizeof(outside), "%u", (unsigned)outside_port);
-    return UPNP_DeletePortMapping(router->control_url, router->service, outside, protocol, NULL) ==
-           UPNPCOMMAND_SUCCESS;
+    return UPNP_DeletePortMapping(router->control_url, router->service, outside, protocol,
+                                  nullptr) == UPNPCOMMAND_SUCCESS;
 }
 
 static int add_entry(const struct router *router, const struct router_mapping *mapping,
@@ -151,7 +152,7 @@ static int add_entry(const struct router *router, const struct router_mapping *m
     snprintf(inside, sizeof(inside), "%u", (unsigned)mapping->port);
     snprintf(lease, sizeof(lease), "%u", (unsigned)mapping->lease_s);
     return UPNP_AddPortMapping(router->control_url, router->service, outside, inside,
-                               router->own_address, DESCRIPTION, protocol, NULL, lease);
+                               router->own_address, DESCRIPTION, protocol, nullptr, lease);
 }
 
 // True if this node has made the entry, in this run or an earlier one. A rule that the owner has
@@ -161,7 +162,7 @@ static bool is_own_entry(const struct router *router, const struct router_mappin
 {
     struct upnp_entry entry;
     if (!request_entry(router, mapping->outside.port, protocol, &entry) ||
-        entry.client[0] == '\0' || strtoul(entry.inside, NULL, 10) != mapping->port)
+        entry.client[0] == '\0' || strtoul(entry.inside, nullptr, 10) != mapping->port)
         return false;
     bool is_named = strcmp(entry.description, DESCRIPTION) == 0;
     if (mapping->outside.port == mapping->wanted && strcmp(entry.client, mapping->holder) == 0)
@@ -217,7 +218,7 @@ bool router_map(const struct router *router, struct router_mapping *mapping,
     const char *text = strupnperror(result);
     failure->cause = NET_PORT_MAP_REFUSED;
     return error_set(&failure->reason, "the router refused to forward a port: %.100s (%d)",
-                     text == NULL ? "no reason" : text, result);
+                     text == nullptr ? "no reason" : text, result);
 }
 
 bool router_has_mapping(const struct router *router, const struct net_address *outside)

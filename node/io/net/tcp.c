@@ -36,9 +36,9 @@ struct net_connection *net_connection_new(struct net_loop *loop, size_t send_byt
 static void on_handle_closed(uv_handle_t *handle)
 {
     struct net_connection *connection = handle->data;
-    if (connection->listener != NULL)
+    if (connection->listener != nullptr)
         net_listener_forget(connection->listener);
-    if (connection->events != NULL)
+    if (connection->events != nullptr)
         connection->events->closed(connection->context, connection, connection->reason);
     LIST_REMOVE(connection, list_entry);
     free(connection);
@@ -50,10 +50,10 @@ static void end_connection(struct net_connection *connection, const char *reason
     net_writers_complete(connection);
     if (connection->state == CONNECTION_GONE)
         return;
-    if (connection->reason == NULL)
+    if (connection->reason == nullptr)
         connection->reason = reason;
     net_timer_free(connection->linger);
-    connection->linger = NULL;
+    connection->linger = nullptr;
     net_turn_leave(connection);
     connection->is_reading = false;
     connection->state = CONNECTION_GONE;
@@ -121,7 +121,7 @@ static void stop_reading(struct net_connection *connection)
 void net_connection_settle(const struct net_connection *connection)
 {
     const struct net_turn *turn = &connection->loop->turn;
-    if (turn->is_in_batch && turn->batch_ended != NULL)
+    if (turn->is_in_batch && turn->batch_ended != nullptr)
         (void)turn->batch_ended(turn->batch_context);
 }
 
@@ -185,7 +185,7 @@ bool net_connection_open(struct net_connection *connection)
     int size = sizeof(peer);
     connection->state = CONNECTION_OPEN;
     if (connection->uv.handle.type == UV_TCP) {
-        if (connection->listener == NULL)
+        if (connection->listener == nullptr)
             net_tcp_set_options(&connection->uv.tcp);
         if (uv_tcp_getpeername(&connection->uv.tcp, (struct sockaddr *)&peer, &size) != 0)
             return false;
@@ -199,7 +199,7 @@ bool net_connection_open(struct net_connection *connection)
 void net_connection_begin(struct net_connection *connection,
                           const struct net_connection_events *events, void *context)
 {
-    assert(connection->state == CONNECTION_OPEN && connection->events == NULL);
+    assert(connection->state == CONNECTION_OPEN && connection->events == nullptr);
     connection->events = events;
     connection->context = context;
     net_connection_pause(connection, false);
@@ -223,7 +223,7 @@ void net_connection_hand_over(struct net_connection *connection,
 int net_connection_release(struct net_connection *connection)
 {
     uv_os_fd_t descriptor = -1;
-    assert(connection->events == NULL);
+    assert(connection->events == nullptr);
     int copy = uv_fileno(&connection->uv.handle, &descriptor) == 0
                    ? fcntl(descriptor, F_DUPFD_CLOEXEC, 0)
                    : -1;
@@ -250,7 +250,7 @@ struct net_connection *net_connection_of_socket(struct net_loop *loop, int descr
         if (result != 0)
             close(descriptor);
         end_connection(connection, "cannot take over the socket", false);
-        return NULL;
+        return nullptr;
     }
     return connection;
 }
@@ -311,7 +311,7 @@ static void on_written(uv_write_t *request, int status)
         return;
     connection->is_behind = false;
     connection->unreported = 0;
-    if (connection->events->drained != NULL)
+    if (connection->events->drained != nullptr)
         connection->events->drained(connection->context, connection);
 }
 
@@ -329,7 +329,7 @@ static size_t queue_write(struct net_connection *connection, const uint8_t *data
         end_connection(connection, "peer does not read, send queue full", true);
         return NET_WRITE_OVERFLOW;
     }
-    struct pending_write *pending = memory_resize(NULL, 1, sizeof(*pending) + size);
+    struct pending_write *pending = memory_resize(nullptr, 1, sizeof(*pending) + size);
     memcpy(pending->data, data, size);
     pending->request.data = connection;
     uv_buf_t buffer = uv_buf_init((char *)pending->data, (unsigned)size);
@@ -359,7 +359,7 @@ size_t net_connection_finish_write(struct net_connection *connection, const uint
 
 size_t net_connection_write(struct net_connection *connection, const void *data, size_t size)
 {
-    assert(connection->state != CONNECTION_DIALING && connection->events != NULL);
+    assert(connection->state != CONNECTION_DIALING && connection->events != nullptr);
     net_writers_complete(connection);
     if (connection->state != CONNECTION_OPEN)
         return 0;
@@ -393,7 +393,7 @@ void net_connection_close(struct net_connection *connection)
 {
     net_writers_complete(connection);
     connection->was_closed_here |= !net_connection_is_ending(connection);
-    if (connection->state == CONNECTION_DIALING || connection->events == NULL)
+    if (connection->state == CONNECTION_DIALING || connection->events == nullptr)
         end_connection(connection, "closed by this node", false);
     else if (connection->state == CONNECTION_OPEN)
         net_connection_pause(connection, false); // to notice when the peer closes

@@ -28,13 +28,13 @@ struct net_connection;
 
 // Events of a connection. They never come from inside a call of the functions below.
 struct net_connection_events {
-    // Only for net_connect: the connection is established. May be NULL for accepted connections.
+    // Only for net_connect: the connection is established. May be nullptr for accepted connections.
     void (*connected)(void *context, struct net_connection *connection);
     // Bytes arrived; `data` is borrowed until return.
     void (*received)(void *context, struct net_connection *connection, const uint8_t *data,
                      size_t size);
     // All queued bytes have been passed to the kernel; not called if nothing was queued. May be
-    // NULL.
+    // nullptr.
     void (*drained)(void *context, struct net_connection *connection);
     // The last event, exactly once for every connection, whichever side closed it and also if
     // connecting failed. `reason` is a short text for the log. The connection is freed after
@@ -60,13 +60,13 @@ struct net_listen_options {
     bool is_patient;
     // Must call net_connection_begin or net_connection_reset.
     void (*accepted)(void *context, struct net_connection *connection);
-    // Reports a connection that the listener resets for lack of descriptors. May be NULL.
+    // Reports a connection that the listener resets for lack of descriptors. May be nullptr.
     void (*starved)(void *context, const struct net_connection *connection);
     void *context;
-    struct log *log; // not NULL; a lack of file descriptors is logged once each time it begins
+    struct log *log; // not nullptr; a lack of file descriptors is logged once each time it begins
 };
 
-// NULL with a message in `error` that contains the address, the problem and what to do. A unix
+// nullptr with a message in `error` that contains the address, the problem and what to do. A unix
 // socket gets mode 0600; a socket left by a crashed process is replaced, any other file is not.
 // Port 0 selects a free port.
 struct net_listener *net_listener_open(struct net_loop *loop,
@@ -81,7 +81,7 @@ uint16_t net_listener_port(const struct net_listener *listener);
 uint64_t net_listener_refused_count(const struct net_listener *listener); // above a limit
 
 // Continues a connection that another process has accepted on this listener (node/mining/upgrade),
-// as if `accepted` had been called for it. Takes the socket. NULL on failure.
+// as if `accepted` had been called for it. Takes the socket. nullptr on failure.
 struct net_connection *net_listener_adopt(struct net_listener *listener, int descriptor,
                                           const struct net_address *peer);
 const struct net_listener *net_connection_listener(const struct net_connection *connection);
@@ -118,7 +118,7 @@ struct net_connect_options {
     int64_t timeout_ms;    // 0 = 10 s
     size_t send_bytes_max; // as in net_listen_options
     // Connect from the address and port of this TCP listener, which has the family of `host`. A
-    // second node still cannot listen there. NULL, or if the system refuses: from any port.
+    // second node still cannot listen there. nullptr, or if the system refuses: from any port.
     const struct net_listener *from;
 };
 // Connects. The first event is `connected`, or `closed` if it fails.

@@ -118,17 +118,17 @@ struct net_terminal *net_terminal_open(struct net_loop *loop,
     if (terminal->input_file < 0 || !isatty(STDOUT_FILENO) ||
         tcgetattr(STDIN_FILENO, &terminal->before) != 0) {
         terminal_free(terminal);
-        return NULL;
+        return nullptr;
     }
     if (watch(terminal, loop) && enter(terminal))
         return terminal;
     net_terminal_close(terminal);
-    return NULL;
+    return nullptr;
 }
 
 void net_terminal_close(struct net_terminal *terminal)
 {
-    if (terminal == NULL)
+    if (terminal == nullptr)
         return;
     leave(terminal);
     if (terminal->handles_open == 0) {

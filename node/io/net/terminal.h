@@ -19,11 +19,11 @@ struct net_terminal_events {
     void (*resized)(void *context);
 };
 
-// Switches to the alternate screen, hides the cursor and typed keys. NULL if standard input or
+// Switches to the alternate screen, hides the cursor and typed keys. nullptr if standard input or
 // output is not a terminal.
 struct net_terminal *net_terminal_open(struct net_loop *loop,
                                        const struct net_terminal_events *events, void *context);
-// Restores the terminal. Accepts NULL.
+// Restores the terminal. Accepts nullptr.
 void net_terminal_close(struct net_terminal *terminal);
 void net_terminal_size(const struct net_terminal *terminal, size_t *columns, size_t *rows);
 // Waits until the terminal has accepted the data. False if it is closed.

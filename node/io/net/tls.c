@@ -14,12 +14,12 @@ struct tls_identity {
     char key[FILE_SIZE_MAX + 1];
 };
 
-// Returns NULL, or the problem. PowerShell writes UTF-16 when it joins files.
+// Returns nullptr, or the problem. PowerShell writes UTF-16 when it joins files.
 static const char *read_file(const char *path, char text[FILE_SIZE_MAX + 1], struct error *error)
 {
     struct buffer plain =
         buffer_init_fixed(text, FILE_SIZE_MAX); // a zero follows, since `text` is zeroed
-    return text_file_read(path, FILE_SIZE_MAX, &plain, error) ? NULL : error->text;
+    return text_file_read(path, FILE_SIZE_MAX, &plain, error) ? nullptr : error->text;
 }
 
 static gnutls_datum_t datum(char *text)
@@ -38,7 +38,7 @@ static const char *check_certificate(struct tls_identity *identity)
     for (unsigned i = 0; i < count; i++)
         gnutls_x509_crt_deinit(certificates[i]);
     gnutls_free(certificates);
-    return NULL;
+    return nullptr;
 }
 
 // Also refuses a key that does not belong to the certificate.
@@ -49,7 +49,7 @@ static const char *check_key(struct tls_identity *identity)
     if (result == 0)
         result = gnutls_certificate_set_x509_key_mem(identity->both, &certificate, &key,
                                                      GNUTLS_X509_FMT_PEM);
-    return result < 0 ? gnutls_strerror(result) : NULL;
+    return result < 0 ? gnutls_strerror(result) : nullptr;
 }
 
 struct tls_identity *tls_identity_open(const char *certificate, const char *key,
@@ -58,25 +58,25 @@ struct tls_identity *tls_identity_open(const char *certificate, const char *key,
     struct tls_identity *identity = memory_new(1, sizeof(*identity));
     atomic_init(&identity->references, 1);
     const char *wrong = read_file(certificate, identity->certificate, error);
-    if (wrong == NULL)
+    if (wrong == nullptr)
         wrong = check_certificate(identity);
-    if (wrong != NULL) {
+    if (wrong != nullptr) {
         error_set(error, "http-tls-cert: \"%.100s\" is not a PEM certificate: %s", certificate,
                   wrong);
         tls_identity_unref(identity);
-        return NULL;
+        return nullptr;
     }
     wrong = read_file(key, identity->key, error);
-    if (wrong == NULL)
+    if (wrong == nullptr)
         wrong = check_key(identity);
-    if (wrong == NULL)
+    if (wrong == nullptr)
         return identity;
     error_set(
         error,
         "http-tls-key: \"%.100s\" is not a PEM key, or does not belong to the certificate: %s", key,
         wrong);
     tls_identity_unref(identity);
-    return NULL;
+    return nullptr;
 }
 
 struct tls_identity *tls_identity_parse(const struct buffer *pem)
@@ -86,11 +86,11 @@ struct tls_identity *tls_identity_parse(const struct buffer *pem)
     if (!pem->failed && pem->size > 0 && pem->size <= FILE_SIZE_MAX) {
         memcpy(identity->certificate, pem->data, pem->size);
         memcpy(identity->key, pem->data, pem->size);
-        if (check_certificate(identity) == NULL && check_key(identity) == NULL)
+        if (check_certificate(identity) == nullptr && check_key(identity) == nullptr)
             return identity;
     }
     tls_identity_unref(identity);
-    return NULL;
+    return nullptr;
 }
 
 bool tls_identity_add(struct tls_identity *identity, const struct buffer *pem)
@@ -108,9 +108,9 @@ struct tls_identity *tls_identity_ref(struct tls_identity *identity)
 
 void tls_identity_unref(struct tls_identity *identity)
 {
-    if (identity == NULL || atomic_fetch_sub(&identity->references, 1) > 1)
+    if (identity == nullptr || atomic_fetch_sub(&identity->references, 1) > 1)
         return;
-    if (identity->both != NULL)
+    if (identity->both != nullptr)
         gnutls_certificate_free_credentials(identity->both);
     memory_free_secret(identity, sizeof(*identity));
 }

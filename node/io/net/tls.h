@@ -12,11 +12,11 @@
 
 struct tls_identity;
 
-// Reads two PEM files; the certificate is followed by the intermediate ones. NULL with a message in
-// `error` that names the wrong file and the problem.
+// Reads two PEM files; the certificate is followed by the intermediate ones. nullptr with a message
+// in `error` that names the wrong file and the problem.
 struct tls_identity *tls_identity_open(const char *certificate, const char *key,
                                        struct error *error);
-// Reads certificate and key from one PEM text, as tls_self_signed_write makes it. NULL if it is
+// Reads certificate and key from one PEM text, as tls_self_signed_write makes it. nullptr if it is
 // damaged.
 struct tls_identity *tls_identity_parse(const struct buffer *pem);
 // Adds a second certificate and key, as one PEM text, before the first connection. A client gets
@@ -24,7 +24,7 @@ struct tls_identity *tls_identity_parse(const struct buffer *pem);
 // identity's original certificate.
 bool tls_identity_add(struct tls_identity *identity, const struct buffer *pem);
 struct tls_identity *tls_identity_ref(struct tls_identity *identity);
-void tls_identity_unref(struct tls_identity *identity); // accepts NULL
+void tls_identity_unref(struct tls_identity *identity); // accepts nullptr
 // Contents of the files.
 char *tls_identity_certificate(struct tls_identity *identity);
 char *tls_identity_key(struct tls_identity *identity);
@@ -38,7 +38,7 @@ struct tls_names {
 };
 
 // Appends a new key (ECDSA P-256, which makes handshakes cheap) and a certificate that it signs
-// itself, as PEM. The certificate has the names (NULL: none), and the host name and present
+// itself, as PEM. The certificate has the names (nullptr: none), and the host name and present
 // addresses of this machine. False if GnuTLS or memory fails.
 bool tls_self_signed_write(const struct tls_names *names, struct buffer *pem);
 // An identity that also has these names, for clients that trust the self-signed one. Returns a

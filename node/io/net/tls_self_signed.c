@@ -68,7 +68,7 @@ static bool sign(gnutls_x509_crt_t certificate, gnutls_x509_privkey_t key)
     // The clock of a device without a battery begins in 1970.
     return gnutls_x509_crt_set_version(certificate, 3) == 0 &&
            gnutls_x509_crt_set_serial(certificate, serial, sizeof(serial)) == 0 &&
-           gnutls_x509_crt_set_dn(certificate, "CN=shoal", NULL) == 0 &&
+           gnutls_x509_crt_set_dn(certificate, "CN=shoal", nullptr) == 0 &&
            gnutls_x509_crt_set_activation_time(certificate, 0) == 0 &&
            gnutls_x509_crt_set_expiration_time(certificate,
                                                GNUTLS_X509_NO_WELL_DEFINED_EXPIRATION) == 0 &&
@@ -90,9 +90,9 @@ static bool append(struct buffer *pem, int result, gnutls_datum_t *text)
 
 static bool write_both(gnutls_x509_crt_t certificate, gnutls_x509_privkey_t key, struct buffer *pem)
 {
-    gnutls_datum_t text = {.data = NULL};
+    gnutls_datum_t text = {.data = nullptr};
     return append(pem,
-                  gnutls_x509_privkey_export2_pkcs8(key, GNUTLS_X509_FMT_PEM, NULL,
+                  gnutls_x509_privkey_export2_pkcs8(key, GNUTLS_X509_FMT_PEM, nullptr,
                                                     GNUTLS_PKCS_PLAIN, &text),
                   &text) &&
            append(pem, gnutls_x509_crt_export2(certificate, GNUTLS_X509_FMT_PEM, &text), &text);
@@ -101,7 +101,7 @@ static bool write_both(gnutls_x509_crt_t certificate, gnutls_x509_privkey_t key,
 static bool fill(gnutls_x509_crt_t certificate, gnutls_x509_privkey_t key,
                  const struct tls_names *names)
 {
-    for (size_t i = 0; names != NULL && i < names->count; i++)
+    for (size_t i = 0; names != nullptr && i < names->count; i++)
         add_name(certificate, names->items[i]);
     add_own_names(certificate);
     add_addresses(certificate);
@@ -110,8 +110,8 @@ static bool fill(gnutls_x509_crt_t certificate, gnutls_x509_privkey_t key,
 
 bool tls_self_signed_write(const struct tls_names *names, struct buffer *pem)
 {
-    gnutls_x509_crt_t certificate = NULL;
-    gnutls_x509_privkey_t key = NULL;
+    gnutls_x509_crt_t certificate = nullptr;
+    gnutls_x509_privkey_t key = nullptr;
     bool is_written =
         gnutls_x509_crt_init(&certificate) == 0 && gnutls_x509_privkey_init(&key) == 0 &&
         gnutls_x509_privkey_generate(key, GNUTLS_PK_ECDSA,
@@ -137,7 +137,7 @@ static bool read_first(struct extension *extension, char *pem)
     return gnutls_x509_crt_init(&extension->first) == 0 &&
            gnutls_x509_privkey_init(&extension->key) == 0 &&
            gnutls_x509_crt_import(extension->first, &text, GNUTLS_X509_FMT_PEM) == 0 &&
-           gnutls_x509_privkey_import2(extension->key, &text, GNUTLS_X509_FMT_PEM, NULL, 0) == 0;
+           gnutls_x509_privkey_import2(extension->key, &text, GNUTLS_X509_FMT_PEM, nullptr, 0) == 0;
 }
 
 static void copy_names(gnutls_x509_crt_t from, gnutls_x509_crt_t to)
@@ -145,7 +145,7 @@ static void copy_names(gnutls_x509_crt_t from, gnutls_x509_crt_t to)
     for (unsigned i = 0;; i++) {
         char name[NAME_SIZE + sizeof(".local")];
         size_t size = sizeof(name);
-        int kind = gnutls_x509_crt_get_subject_alt_name(from, i, name, &size, NULL);
+        int kind = gnutls_x509_crt_get_subject_alt_name(from, i, name, &size, nullptr);
         if (kind < 0)
             return;
         gnutls_x509_crt_set_subject_alt_name(to, (gnutls_x509_subject_alt_name_t)kind, name,
@@ -183,16 +183,16 @@ static bool make_second(struct extension *extension, const struct tls_names *nam
 static struct tls_identity *join(const struct extension *extension)
 {
     uint8_t bytes[2][PEM_SIZE_MAX];
-    struct tls_identity *identity = NULL;
+    struct tls_identity *identity = nullptr;
     bool is_swapped = extension->has_new_address;
     struct buffer first = buffer_init_fixed(bytes[0], PEM_SIZE_MAX);
     struct buffer second = buffer_init_fixed(bytes[1], PEM_SIZE_MAX);
     if (write_both(extension->first, extension->key, &first) &&
         write_both(extension->second, extension->key, &second))
         identity = tls_identity_parse(is_swapped ? &second : &first);
-    if (identity != NULL && !tls_identity_add(identity, is_swapped ? &first : &second)) {
+    if (identity != nullptr && !tls_identity_add(identity, is_swapped ? &first : &second)) {
         tls_identity_unref(identity);
-        identity = NULL;
+        identity = nullptr;
     }
     sodium_memzero(bytes, sizeof(bytes));
     return identity;
@@ -200,12 +200,12 @@ static struct tls_identity *join(const struct extension *extension)
 
 struct tls_identity *tls_self_signed_extend(struct tls_identity *own, const struct tls_names *names)
 {
-    struct extension extension = {.first = NULL};
-    struct tls_identity *identity = NULL;
+    struct extension extension = {.first = nullptr};
+    struct tls_identity *identity = nullptr;
     if (read_first(&extension, tls_identity_key(own)) && make_second(&extension, names))
         identity = join(&extension);
     gnutls_x509_crt_deinit(extension.first);
     gnutls_x509_crt_deinit(extension.second);
     gnutls_x509_privkey_deinit(extension.key);
-    return identity == NULL ? tls_identity_ref(own) : identity;
+    return identity == nullptr ? tls_identity_ref(own) : identity;
 }

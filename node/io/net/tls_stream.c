@@ -19,7 +19,7 @@
 
 struct tls_stream {
     struct tls_server *server;
-    struct net_connection *connection; // NULL after `closed`
+    struct net_connection *connection; // nullptr after `closed`
     const struct net_connection_events *events;
     void *context;
     struct tls_identity *identity;
@@ -51,7 +51,7 @@ static void free_server_if_unused(struct tls_server *server)
 {
     if (!server->is_freed || server->streams_count > 0)
         return;
-    if (server->priorities != NULL)
+    if (server->priorities != nullptr)
         gnutls_priority_deinit(server->priorities);
     gnutls_memset(server->ticket_key.data, 0, server->ticket_key.size);
     gnutls_free(server->ticket_key.data);
@@ -61,7 +61,7 @@ static void free_server_if_unused(struct tls_server *server)
 static void free_stream(struct tls_stream *stream)
 {
     struct tls_server *server = stream->server;
-    if (stream->session != NULL)
+    if (stream->session != nullptr)
         gnutls_deinit(stream->session);
     tls_identity_unref(stream->identity);
     buffer_clear(&stream->out);
@@ -81,16 +81,16 @@ struct tls_server *tls_server_new(struct net_loop *loop, tls_refused *refused, v
                                                                  .load_max = SIZE_MAX,
                                                                  .threads_max = HANDSHAKES_AT_ONCE,
                                                                  .is_low_priority = true});
-    if (gnutls_priority_init(&server->priorities, TLS_PRIORITIES, NULL) == 0 &&
+    if (gnutls_priority_init(&server->priorities, TLS_PRIORITIES, nullptr) == 0 &&
         gnutls_session_ticket_key_generate(&server->ticket_key) == 0)
         return server;
     tls_server_free(server);
-    return NULL;
+    return nullptr;
 }
 
 void tls_server_free(struct tls_server *server)
 {
-    if (server == NULL)
+    if (server == nullptr)
         return;
     (void)net_lane_free(server->handshakes, NET_LANE_FOREVER);
     server->is_freed = true;
@@ -190,9 +190,9 @@ static void after_step(struct tls_stream *stream)
         const struct tls_server *server = stream->server;
         int alert = find_alert(stream);
         const char *name =
-            alert < 0 ? NULL : gnutls_alert_get_name((gnutls_alert_description_t)alert);
+            alert < 0 ? nullptr : gnutls_alert_get_name((gnutls_alert_description_t)alert);
         server->refused(server->context, stream->connection, find_refusal(stream->result, alert),
-                        name != NULL ? name : gnutls_strerror(stream->result));
+                        name != nullptr ? name : gnutls_strerror(stream->result));
         net_connection_close(stream->connection);
         return;
     }
@@ -200,7 +200,7 @@ static void after_step(struct tls_stream *stream)
     if (stream->is_open)
         read_records(stream);
     free(stream->held);
-    stream->held = NULL;
+    stream->held = nullptr;
     net_connection_pause(connection, stream->is_paused);
 }
 
@@ -220,14 +220,14 @@ static void release_step(void *data)
 {
     struct tls_stream *stream = data;
     stream->is_busy = false;
-    if (stream->connection == NULL)
+    if (stream->connection == nullptr)
         free_stream(stream);
 }
 
 static void on_step_done(void *, void *data)
 {
     struct tls_stream *stream = data;
-    bool is_connected = stream->connection != NULL;
+    bool is_connected = stream->connection != nullptr;
     release_step(stream);
     if (is_connected)
         after_step(stream);
@@ -261,7 +261,7 @@ static void on_received(void *context, struct net_connection *, const uint8_t *d
 static void on_drained(void *context, struct net_connection *connection)
 {
     const struct tls_stream *stream = context;
-    if (stream->is_open && stream->events->drained != NULL)
+    if (stream->is_open && stream->events->drained != nullptr)
         stream->events->drained(stream->context, connection);
 }
 
@@ -269,7 +269,7 @@ static void on_closed(void *context, struct net_connection *connection, const ch
 {
     struct tls_stream *stream = context;
     stream->events->closed(stream->context, connection, reason);
-    stream->connection = NULL;
+    stream->connection = nullptr;
     atomic_store(&stream->is_closed, true);
     if (!stream->is_busy)
         free_stream(stream);

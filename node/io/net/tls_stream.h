@@ -22,9 +22,9 @@ struct tls_server;
 typedef void tls_refused(void *context, const struct net_connection *connection,
                          enum tls_refusal refusal, const char *reason);
 
-// NULL if the system lacks resources.
+// nullptr if the system lacks resources.
 struct tls_server *tls_server_new(struct net_loop *loop, tls_refused *refused, void *context);
-// Close or reset its connections first. Accepts NULL.
+// Close or reset its connections first. Accepts nullptr.
 void tls_server_free(struct tls_server *server);
 
 // Adds TLS to an open connection; `data` has the first bytes received on it. False if that fails;

@@ -83,12 +83,12 @@ static void on_preferred_ready(uv_poll_t *poll, int, int)
     struct net_turn *turn = poll->data;
     struct reads reads = {.has_more = true};
     turn->is_in_batch = true;
-    turn->batch_ended = NULL;
+    turn->batch_ended = nullptr;
     while (reads.has_more && !reads.has_end && reads.bytes < NET_TURN_BYTES)
         read_some(&turn->preferred, PREFERRED_READS, PREFERRED_SIZE, &reads);
     turn->is_in_batch = false;
     turn->batch_bytes = reads.bytes;
-    if (turn->batch_ended == NULL)
+    if (turn->batch_ended == nullptr)
         return;
     const struct net_pause pause = turn->batch_ended(turn->batch_context);
     unsigned pause_ms = reads.has_more || pause.ms < pause.least_ms ? pause.least_ms : pause.ms;
@@ -122,7 +122,7 @@ void net_turn_end(struct net_loop *loop)
 bool net_turn_after_batch(struct net_loop *loop, net_batch_ended *ended, void *context)
 {
     struct net_turn *turn = &loop->turn;
-    if (!turn->is_in_batch || (turn->batch_ended != NULL && turn->batch_context != context))
+    if (!turn->is_in_batch || (turn->batch_ended != nullptr && turn->batch_context != context))
         return false;
     turn->batch_ended = ended;
     turn->batch_context = context;
@@ -159,10 +159,10 @@ int net_turn_join(struct net_connection *connection)
 void net_turn_leave(struct net_connection *connection)
 {
     struct net_readers *readers = connection->readers;
-    if (readers == NULL)
+    if (readers == nullptr)
         return;
-    epoll_ctl(readers->epoll, EPOLL_CTL_DEL, connection->descriptor, NULL);
-    connection->readers = NULL;
+    epoll_ctl(readers->epoll, EPOLL_CTL_DEL, connection->descriptor, nullptr);
+    connection->readers = nullptr;
     if (--readers->count == 0)
         watch(readers);
 }
@@ -194,8 +194,8 @@ int net_turn_open(struct net_loop *loop)
 
 static void close_readers(struct net_readers *readers)
 {
-    if (readers->ready != NULL)
-        uv_close((uv_handle_t *)&readers->poll, NULL);
+    if (readers->ready != nullptr)
+        uv_close((uv_handle_t *)&readers->poll, nullptr);
     if (readers->watched >= 0 && readers->watched != readers->epoll)
         close(readers->watched);
     if (readers->epoll >= 0)
@@ -204,7 +204,7 @@ static void close_readers(struct net_readers *readers)
 
 void net_turn_close(struct net_loop *loop)
 {
-    uv_close((uv_handle_t *)&loop->turn.pause, NULL);
+    uv_close((uv_handle_t *)&loop->turn.pause, nullptr);
     close_readers(&loop->turn.preferred);
     close_readers(&loop->turn.others);
 }

@@ -30,7 +30,7 @@ static void on_datagram(uv_udp_t *handle, ssize_t size, const uv_buf_t *buffer,
                         const struct sockaddr *from, unsigned flags)
 {
     struct net_udp *udp = handle->data;
-    if (size < 0 || from == NULL || udp->is_closed || (flags & UV_UDP_PARTIAL) != 0)
+    if (size < 0 || from == nullptr || udp->is_closed || (flags & UV_UDP_PARTIAL) != 0)
         return;
     struct net_address address;
     net_address_from_socket(from, &address);
@@ -63,14 +63,14 @@ struct net_udp *net_udp_open(struct net_loop *loop, const char *address, net_udp
     struct net_target target;
     if (net_proxy_is_set(loop)) {
         error_set(error, "cannot receive datagrams on %s: they would go around the proxy", address);
-        return NULL;
+        return nullptr;
     }
-    if (!net_target_parse(address, &target) || target.path != NULL || target.is_any_family) {
+    if (!net_target_parse(address, &target) || target.path != nullptr || target.is_any_family) {
         error_set(error,
                   "cannot receive datagrams on \"%s\": write an address and a port such as "
                   "0.0.0.0:8400 or [::]:8400",
                   address);
-        return NULL;
+        return nullptr;
     }
     struct net_udp *udp = memory_new(1, sizeof(*udp));
     udp->loop = loop;
@@ -83,12 +83,12 @@ struct net_udp *net_udp_open(struct net_loop *loop, const char *address, net_udp
         return udp;
     net_describe_error(error, "receive datagrams on", address, result);
     net_udp_close(udp);
-    return NULL;
+    return nullptr;
 }
 
 void net_udp_close(struct net_udp *udp)
 {
-    if (udp == NULL)
+    if (udp == nullptr)
         return;
     udp->is_closed = true;
     uv_close((uv_handle_t *)&udp->handle, net_handle_free);

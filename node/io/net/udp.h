@@ -21,12 +21,12 @@ typedef void net_udp_received(void *context, const struct net_address *from, con
                               size_t size);
 
 // Binds an address such as "0.0.0.0:8400" or "[::]:8400"; an IPv6 socket receives IPv6 only. Port 0
-// selects a free port. NULL with a message in `error` that contains the address, the problem and
+// selects a free port. nullptr with a message in `error` that contains the address, the problem and
 // what to do.
 // Fails on a loop with a proxy.
 struct net_udp *net_udp_open(struct net_loop *loop, const char *address, net_udp_received *received,
                              void *context, struct error *error);
-void net_udp_close(struct net_udp *udp); // accepts NULL; nothing is received after it
+void net_udp_close(struct net_udp *udp); // accepts nullptr; nothing is received after it
 
 // The address must have the socket's family; another one is counted as a failure.
 void net_udp_send(struct net_udp *udp, const struct net_address *to, const void *data, size_t size);

@@ -33,7 +33,7 @@ static struct socket_file *file_new(const char *path)
 static void on_done(void *context, void *data)
 {
     bool *has_ended = context;
-    *has_ended = data != NULL;
+    *has_ended = data != nullptr;
 }
 
 // False if the call does not end within wait_ms; free_file then frees the file.
@@ -45,7 +45,7 @@ static bool await_call(net_task_run *run, void (*free_file)(void *), struct sock
         .run = run, .done = on_done, .free_data = free_file, .context = &has_ended, .data = file};
     struct net_lane *lane = net_lane_new(&(struct net_lane_options){.load_max = 1});
     if (!net_lane_submit(lane, &task)) { // the system provides no thread
-        run(file, NULL);
+        run(file, nullptr);
         has_ended = true;
     }
     (void)net_lane_wait(lane, wait_ms);

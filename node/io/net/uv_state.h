@@ -26,7 +26,7 @@ struct net_readers {
     int watched; // polled by libuv: `epoll`, or an outer epoll set that can mute it
     size_t count;
     uv_poll_t poll;
-    uv_poll_cb ready; // NULL: not open
+    uv_poll_cb ready; // nullptr: not open
 };
 
 // See turn.c.
@@ -57,7 +57,7 @@ struct net_loop {
     LIST_HEAD(, net_connection) connections; // all; closed by net_loop_free
     struct net_turn turn;
     // For writers.c
-    struct net_writers *writers; // NULL until they are needed
+    struct net_writers *writers; // nullptr until they are needed
     size_t cores_reserved;       // by awaited tasks of lanes with reserves_cores
     size_t cores;                // granted to the process
     struct mono_time cores_until;
@@ -83,9 +83,9 @@ struct net_connection {
     } uv;
     struct net_loop *loop;
     LIST_ENTRY(net_connection) list_entry;
-    const struct net_connection_events *events; // NULL before net_connection_begin
+    const struct net_connection_events *events; // nullptr before net_connection_begin
     void *context;
-    struct net_listener *listener; // NULL for an outbound connection
+    struct net_listener *listener; // nullptr for an outbound connection
     struct net_timer *linger;      // only while closing
     const char *reason;
     size_t send_bytes_max;
@@ -101,7 +101,7 @@ struct net_connection {
     bool is_patient;   // see net_listen_options
     bool is_preferred; // see net_connection_prefer
     int descriptor;
-    struct net_readers *readers; // its epoll set; NULL: none
+    struct net_readers *readers; // its epoll set; nullptr: none
     // For writers.c
     uint64_t deferred;   // the number of its deferred write, counted from 1; 0: none
     uint32_t unreported; // bytes of that write that were queued; 0 again after `drained`
@@ -129,7 +129,7 @@ bool net_writers_defer(struct net_connection *connection, const void *data, size
 // Completes the connection's deferred write, if it has one. That may end the connection. No other
 // thread uses its descriptor afterwards.
 void net_writers_complete(struct net_connection *connection);
-void net_writers_free(struct net_writers *writers); // NULL is allowed
+void net_writers_free(struct net_writers *writers); // nullptr is allowed
 
 // tcp.c, for listener.c and dial.c. Creates a connection that is linked into the loop, with its
 // handle not initialised.
@@ -146,7 +146,7 @@ bool net_connection_open(struct net_connection *connection);
 // on failure.
 int net_connection_release(struct net_connection *connection);
 // Takes over a connected socket, whose connection has not begun. On failure closes it and returns
-// NULL.
+// nullptr.
 struct net_connection *net_connection_of_socket(struct net_loop *loop, int descriptor,
                                                 size_t send_bytes_max);
 // Call it when is_patient or is_preferred has changed.
@@ -191,7 +191,7 @@ static inline uv_buf_t net_borrow(const void *data, size_t size)
 // address.c
 struct net_target {
     struct sockaddr_storage address;
-    const char *path;   // of a unix socket; NULL for TCP
+    const char *path;   // of a unix socket; nullptr for TCP
     bool is_any_family; // "*": IPv6, or IPv4 if there is no IPv6
 };
 bool net_target_parse(const char *text, struct net_target *target);

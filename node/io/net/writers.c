@@ -24,7 +24,7 @@
 #define RECOUNT_MS  1000  // the cores are counted again after this time
 
 struct deferred_write {
-    struct net_connection *connection; // only for the loop; NULL once the write is complete
+    struct net_connection *connection; // only for the loop; nullptr once the write is complete
     int descriptor;
     const uint8_t *data;
     size_t size;
@@ -75,7 +75,7 @@ static void *run_writer(void *context)
             continue;
         writers->awake--;
     }
-    return NULL;
+    return nullptr;
 }
 
 void net_writers_complete(struct net_connection *connection)
@@ -92,7 +92,7 @@ void net_writers_complete(struct net_connection *connection)
         if (net_clock_ns() > until && sem_wait(&write->written) == 0)
             break;
     }
-    write->connection = NULL;
+    write->connection = nullptr;
     connection->deferred = 0;
     net_connection_finish_write(connection, write->data, write->size, write->result);
     connection->unreported = (uint32_t)net_connection_queued(connection);
@@ -105,7 +105,7 @@ static void complete_all(struct net_writers *writers)
     while (writers->completed < writers->added) {
         struct net_connection *connection =
             writers->ring[writers->completed++ % WRITES_MAX].connection;
-        if (connection != NULL)
+        if (connection != nullptr)
             net_writers_complete(connection);
     }
     writers->used = 0;
@@ -182,25 +182,25 @@ void net_writers_begin(struct net_loop *loop)
     if (loop->turn.preferred.count + loop->turn.others.count < NET_WRITERS_CONNECTIONS)
         return;
     loop->is_deferring = net_loop_cores(loop) > 1 && count_spare_cores(loop) > 0;
-    if (loop->is_deferring && loop->writers == NULL)
+    if (loop->is_deferring && loop->writers == nullptr)
         loop->writers = writers_new();
 }
 
 void net_writers_end(struct net_loop *loop)
 {
     loop->is_deferring = false;
-    if (loop->writers != NULL)
+    if (loop->writers != nullptr)
         complete_all(loop->writers);
 }
 
 void net_writers_free(struct net_writers *writers)
 {
-    if (writers == NULL)
+    if (writers == nullptr)
         return;
     writers->is_closed = true;
     for (size_t i = 0; i < writers->threads_count; i++)
         sem_post(&writers->wake);
     for (size_t i = 0; i < writers->threads_count; i++)
-        pthread_join(writers->threads[i], NULL);
+        pthread_join(writers->threads[i], nullptr);
     free(writers);
 }

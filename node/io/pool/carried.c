@@ -49,7 +49,7 @@ static void apply_record(struct store *store, struct bytes_view whole,
             whole.size < prefix.size || memcmp(whole.data, prefix.data, prefix.size) != 0)
             continue;
         const struct bytes_view key = {whole.data + prefix.size, whole.size - prefix.size};
-        if (value == NULL)
+        if (value == nullptr)
             record_remove(store, kind, key);
         else
             record_put(store, kind, key, *value);
@@ -66,7 +66,7 @@ static void apply(struct store *store, const struct buffer *records, bool remove
         value.data = read_view(&reader, value.size);
         if (reader.failed || key.size == 0 || key.size > STORE_KEY_SIZE_MAX)
             return;
-        apply_record(store, key, removes ? NULL : &value);
+        apply_record(store, key, removes ? nullptr : &value);
     }
 }
 

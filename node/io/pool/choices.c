@@ -21,7 +21,7 @@ uint32_t pool_easiest_bits(double hashrate, uint32_t link_spacing)
     if (hashes > 2) {
         struct u256 divisor = u256_from_u64((uint64_t)(hashes < 1e19 ? hashes : 1e19));
         struct u256 max = u256_max();
-        target = u256_divide(&max, &divisor, NULL);
+        target = u256_divide(&max, &divisor, nullptr);
     }
     return target_compact(&target);
 }

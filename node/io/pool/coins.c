@@ -5,16 +5,16 @@ const struct chain_params *pool_coins_chain(const struct pool *pool, enum coin c
     if (coin == COIN_OWN)
         return pool->chain;
     if (coin == COIN_AUX)
-        return pool->aux_chain == NULL ? NULL : &pool->aux_chain->params;
+        return pool->aux_chain == nullptr ? nullptr : &pool->aux_chain->params;
     const struct chain_params *chain = chain_params_by_record_number(coin);
-    return chain != NULL && pool_coins_number(pool, chain) == coin ? chain : NULL;
+    return chain != nullptr && pool_coins_number(pool, chain) == coin ? chain : nullptr;
 }
 
 enum coin pool_coins_number(const struct pool *pool, const struct chain_params *chain)
 {
     if (chain == pool->chain)
         return COIN_OWN;
-    if (pool->aux_chain != NULL && chain == &pool->aux_chain->params)
+    if (pool->aux_chain != nullptr && chain == &pool->aux_chain->params)
         return COIN_AUX;
     return (enum coin)chain->record_number;
 }

@@ -6,7 +6,7 @@
 #include "node/base/coin.h"
 #include "sharechain/pool/pool.h"
 
-// NULL if no coin has this number in the pool's records.
+// nullptr if no coin has this number in the pool's records.
 const struct chain_params *pool_coins_chain(const struct pool *pool, enum coin coin);
 enum coin pool_coins_number(const struct pool *pool, const struct chain_params *chain);
 

@@ -42,13 +42,13 @@ static void on_answered(void *context, const struct daemon_answer *answer)
     struct rpc_reply reply;
     net_loop_stop(client->loop);
     client->is_reached = client->is_reached || !answer->is_unreachable;
-    if (answer->error != NULL) {
+    if (answer->error != nullptr) {
         *client->error = *answer->error;
         return;
     }
     struct error problem;
     client->reply = daemon_parse_reply(&client->daemon, answer, client->method, &reply, &problem);
-    if (client->reply == NULL) {
+    if (client->reply == nullptr) {
         char rule[RPC_RULE_SIZE];
         client->lacks_rule = rpc_read_rule(&reply, rule);
         client->is_behind = reply.code == RPC_STILL_SYNCING;
@@ -64,7 +64,7 @@ static void on_answered(void *context, const struct daemon_answer *answer)
 }
 
 struct parameter {
-    const char *text; // NULL: the parameter is `number`
+    const char *text; // nullptr: the parameter is `number`
     int64_t number;
     bool is_false; // a boolean false
     bool is_rules; // the argument of getblocktemplate
@@ -74,8 +74,8 @@ static void forget_reply(struct rpc_client *client)
 {
     json_free(client->reply);
     buffer_clear(&client->body);
-    client->reply = NULL;
-    client->result = (struct json_value){.document = NULL};
+    client->reply = nullptr;
+    client->result = (struct json_value){.document = nullptr};
 }
 
 // Makes one call and waits for client->result. False with client->error set.
@@ -89,15 +89,15 @@ static bool call(struct rpc_client *client, const char *method, const struct par
     rpc_begin_call(&writer, 1, method);
     for (size_t i = 0; i < count; i++) {
         if (parameters[i].is_rules) {
-            json_begin_object(&writer, NULL);
+            json_begin_object(&writer, nullptr);
             daemon_write_rules(&client->daemon, &writer);
             json_end_object(&writer);
         } else if (parameters[i].is_false)
-            json_write_bool(&writer, NULL, false);
-        else if (parameters[i].text != NULL)
-            json_write_text(&writer, NULL, parameters[i].text);
+            json_write_bool(&writer, nullptr, false);
+        else if (parameters[i].text != nullptr)
+            json_write_text(&writer, nullptr, parameters[i].text);
         else
-            json_write_i64(&writer, NULL, parameters[i].number);
+            json_write_i64(&writer, nullptr, parameters[i].number);
     }
     rpc_end_call(&writer);
     client->method = method;
@@ -125,7 +125,7 @@ static bool check_chain(struct rpc_client *client, struct pool_daemon_state *sta
     const struct chain_params *chain = client->daemon.params;
     char name[64] = "none";
     bool is_downloading = false;
-    if (!call(client, "getblockchaininfo", NULL, 0))
+    if (!call(client, "getblockchaininfo", nullptr, 0))
         return false;
     json_to_text(json_get(client->result, "chain"), name, sizeof(name));
     if (!lineage_has_name(chain, name))
@@ -151,19 +151,20 @@ static bool check_chain(struct rpc_client *client, struct pool_daemon_state *sta
 static const struct chain_params *ask_for_hint(struct rpc_client *client)
 {
     char subversion[RPC_MESSAGE_SIZE];
-    if (!call(client, "getnetworkinfo", NULL, 0))
-        return NULL;
+    if (!call(client, "getnetworkinfo", nullptr, 0))
+        return nullptr;
     rpc_read_message(json_get(client->result, "subversion"), subversion);
     return lineage_hint(client->daemon.params, subversion);
 }
 
-// Detects the daemon of another coin, also while it has no template. pool: NULL if there is none.
+// Detects the daemon of another coin, also while it has no template. pool: nullptr if there is
+// none.
 static bool check_coin(struct rpc_client *client, const struct pool *pool,
                        struct pool_daemon_state *state)
 {
     struct lineage lineage = {.wanted = client->daemon.params, .tip_height = state->height};
     int64_t height;
-    if (pool != NULL) {
+    if (pool != nullptr) {
         lineage.anchor_height = pool->anchor_height;
         lineage.anchor = header_id(pool->anchor_header);
         state->is_syncing |= state->height < pool->anchor_height && !chain_is_toy(pool->chain);
@@ -178,7 +179,7 @@ static bool check_coin(struct rpc_client *client, const struct pool *pool,
     state->lacks_anchor = lineage.lacks_anchor;
     if (!lineage_is_right(&lineage, client->daemon.shown, client->error))
         return false;
-    state->hinted = lineage_is_open(&lineage) ? ask_for_hint(client) : NULL;
+    state->hinted = lineage_is_open(&lineage) ? ask_for_hint(client) : nullptr;
     return true;
 }
 
@@ -244,7 +245,7 @@ static bool try_anchor(struct rpc_client *client, const struct pool *pool, bool 
     struct log *log = log_new_silent();
     bool is_tried = net_env_init(&env, log) || fail(client, "no random numbers from the system");
     if (is_tried) {
-        struct header_chain *chain = header_chain_new(&env, pool, NULL);
+        struct header_chain *chain = header_chain_new(&env, pool, nullptr);
         is_tried = try_headers(client, chain, fits);
         header_chain_free(chain);
     }
@@ -276,7 +277,7 @@ static bool skip_late_anchors(struct rpc_client *client, struct pool *pool, int6
 static bool read_anchor(struct rpc_client *client, struct pool *pool)
 {
     struct pool_daemon_state state = {.height = 0};
-    if (!check(client, NULL, &state))
+    if (!check(client, nullptr, &state))
         return false;
     // The anchor of a pool never changes, and one from a half-synced chain could be years old.
     if (state.is_syncing)
@@ -314,11 +315,11 @@ static bool client_open(struct rpc_client *client, const struct pool_daemon *dae
     struct error problem;
     client->daemon.params = chain;
     client->loop = net_loop_new();
-    if (client->loop == NULL)
+    if (client->loop == nullptr)
         return error_set(client->error, "cannot start the event loop: %s", strerror(errno));
-    net_proxy_set(client->loop, daemon->proxy != NULL ? daemon->proxy : "");
+    net_proxy_set(client->loop, daemon->proxy != nullptr ? daemon->proxy : "");
     client->http = http_client_new(client->loop);
-    if (client->http == NULL)
+    if (client->http == nullptr)
         return fail(client, "the system lacks resources for the HTTP client");
     if (!daemon_client_init(&client->daemon, &config, chain, &problem))
         return fail(client, problem.text);
@@ -339,7 +340,7 @@ static void client_close(struct rpc_client *client)
 static bool is_blocks_only(struct rpc_client *client)
 {
     const struct error before = *client->error;
-    bool is_answered = call(client, "getnetworkinfo", NULL, 0);
+    bool is_answered = call(client, "getnetworkinfo", nullptr, 0);
     *client->error = before;
     return is_answered && rpc_is_blocks_only(client->result);
 }

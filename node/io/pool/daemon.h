@@ -9,11 +9,11 @@
 #include "node/io/net/loop.h"
 
 struct pool_daemon {
-    const char *url; // NULL: none
+    const char *url; // nullptr: none
     const char *user;
     const char *password;
     const char *cookie_file;
-    const char *proxy; // the key proxy, for a daemon with an onion address; may be NULL
+    const char *proxy; // the key proxy, for a daemon with an onion address; may be nullptr
 };
 
 // What a daemon reports about its chain.
@@ -27,7 +27,7 @@ struct pool_daemon_state {
     bool lacks_fast_blocks; // its sync has not reached the chain's change to fast blocks
     const char *other_coin; // title of the coin that its blocks show, if that is not the wanted one
     bool lacks_anchor;      // it has another block at the height of the pool's anchor
-    // While its blocks fit several chains: the one that its program suggests. Else NULL.
+    // While its blocks fit several chains: the one that its program suggests. Else nullptr.
     const struct chain_params *hinted;
 };
 // Checks that a daemon accepts the credentials and runs this chain. With a pool on that chain, it

@@ -53,13 +53,14 @@ void pool_earlier_list(const char *data, struct pool_earlier_list *list)
     DIR *folder = opendir(data);
     const struct dirent *entry;
     list->count = 0;
-    while (folder != NULL && list->count < POOL_EARLIER_MAX && (entry = readdir(folder)) != NULL) {
+    while (folder != nullptr && list->count < POOL_EARLIER_MAX &&
+           (entry = readdir(folder)) != nullptr) {
         snprintf(path, sizeof(path), "%s/%.32s", data, entry->d_name);
         if (fnmatch("pool-????????????????.conf", entry->d_name, 0) == 0 &&
             read_file(path, &list->pools[list->count]))
             list->count++;
     }
-    if (folder != NULL)
+    if (folder != nullptr)
         closedir(folder);
     qsort(list->pools, list->count, sizeof(list->pools[0]), compare_names);
 }
@@ -72,7 +73,7 @@ const char *pool_earlier_key(size_t i, bool has_other_coin)
         "coin-price",   "aux-coin-price"};
     // The first four keys belong to one pool; the others stay valid unless the coin changes.
     const size_t joining = 4;
-    return i < (has_other_coin ? sizeof(keys) / sizeof(keys[0]) : joining) ? keys[i] : NULL;
+    return i < (has_other_coin ? sizeof(keys) / sizeof(keys[0]) : joining) ? keys[i] : nullptr;
 }
 
 bool pool_earlier_may_leave(const struct config *config, const struct hash256 *id)
@@ -103,7 +104,7 @@ static struct error find_saved_keys(const struct config *config, bool has_other_
     (void)config_setup_read(path, setup, &ignored); // the start has read it before
     note_if_set(setup, "pool", &keys);
     const char *key;
-    for (size_t i = 0; (key = pool_earlier_key(i, has_other_coin)) != NULL; i++) {
+    for (size_t i = 0; (key = pool_earlier_key(i, has_other_coin)) != nullptr; i++) {
         if (strcmp(key, "rendezvous") != 0)
             note_if_set(setup, key, &keys);
     }
@@ -148,7 +149,7 @@ bool pool_earlier_check_change(const struct config *config, const struct pool *l
                                const struct pool *next, struct error *error)
 {
     // The intake needs the pool's file, which a store of 0.1.0 or a damaged one lacks.
-    if (left->chain == NULL)
+    if (left->chain == nullptr)
         return error_set(
             error,
             "pool: \"%.100s\" belongs to another pool, not to the configured %s. Correct the pool "

@@ -29,7 +29,7 @@ void pool_earlier_list(const char *data, struct pool_earlier_list *list);
 bool pool_earlier_has_store(const char *data, const struct hash256 *id);
 
 // The i-th key whose value does not carry over to the next pool, apart from the keys of daemons;
-// NULL past the end.
+// nullptr past the end.
 const char *pool_earlier_key(size_t i, bool has_other_coin);
 // True if `leave-pool` names this pool.
 bool pool_earlier_may_leave(const struct config *config, const struct hash256 *id);

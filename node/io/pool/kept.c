@@ -30,7 +30,7 @@ static int compare_ages(const void *a, const void *b)
 static bool read_entry(DIR *folder, const char *name, struct pool_kept *kept)
 {
     struct stat status = {.st_mode = S_IFREG}; // if it is unknown, pool_kept_open reports why
-    *kept = (struct pool_kept){.store = NULL};
+    *kept = (struct pool_kept){.store = nullptr};
     if ((fnmatch("????????????????.mdb", name, 0) != 0 &&
          fnmatch("????????????????.mdb.[0-9]*", name, 0) != 0) ||
         strlen(name) >= sizeof(kept->name) ||
@@ -49,12 +49,12 @@ bool pool_kept_list(const char *data, struct pool_kept **items, size_t *count)
     char path[PATH_SIZE];
     size_t capacity = 0;
     snprintf(path, sizeof(path), "%s/chain", data);
-    *items = NULL;
+    *items = nullptr;
     *count = 0;
     DIR *folder = opendir(path);
-    if (folder == NULL)
+    if (folder == nullptr)
         return false;
-    for (const struct dirent *entry; errno = 0, (entry = readdir(folder)) != NULL;) {
+    for (const struct dirent *entry; errno = 0, (entry = readdir(folder)) != nullptr;) {
         *items = memory_grow(*items, *count, &capacity, sizeof(**items));
         *count += read_entry(folder, entry->d_name, &(*items)[*count]) ? 1 : 0;
     }
@@ -76,9 +76,9 @@ static bool copy_file(int from, const char *path)
 static void remove_folder(const char *path)
 {
     DIR *folder = opendir(path);
-    for (const struct dirent *entry; folder != NULL && (entry = readdir(folder)) != NULL;)
+    for (const struct dirent *entry; folder != nullptr && (entry = readdir(folder)) != nullptr;)
         (void)unlinkat(dirfd(folder), entry->d_name, 0);
-    if (folder != NULL)
+    if (folder != nullptr)
         closedir(folder);
     (void)rmdir(path);
 }
@@ -150,7 +150,7 @@ static bool find_known(const char *data, const struct hash256 *id, struct pool *
 {
     if (pool_earlier_read(data, id, pool) && has_id(pool, id))
         return true;
-    for (size_t i = 0; pool_built_in_name(i) != NULL; i++) {
+    for (size_t i = 0; pool_built_in_name(i) != nullptr; i++) {
         if (pool_built_in_find(pool_built_in_name(i), pool) && has_id(pool, id))
             return true;
     }
@@ -168,11 +168,11 @@ static bool find_pool(struct pool_kept *kept, const char *data, const struct poo
 void pool_kept_open(struct pool_kept *kept, const char *data, const struct pool *current)
 {
     open_store(kept, data);
-    enum found rules = kept->store == NULL ? FOUND_NO : read_rules(kept->store, &kept->pool);
-    if (rules == FOUND_LATER || (kept->store != NULL && read_losses(kept) == FOUND_LATER)) {
+    enum found rules = kept->store == nullptr ? FOUND_NO : read_rules(kept->store, &kept->pool);
+    if (rules == FOUND_LATER || (kept->store != nullptr && read_losses(kept) == FOUND_LATER)) {
         error_set(&kept->error, "a read has failed");
         (void)store_close(kept->store);
-        kept->store = NULL;
+        kept->store = nullptr;
     }
     kept->has_rules = rules == FOUND_YES;
     kept->has_pool = kept->has_rules || find_pool(kept, data, current);
@@ -189,9 +189,9 @@ void pool_kept_read_active(const char *data, struct pool *pool)
 {
     struct pool_kept kept = {.name = "store.mdb"};
     struct hash256 id;
-    *pool = (struct pool){.chain = NULL};
+    *pool = (struct pool){.chain = nullptr};
     open_store(&kept, data);
-    if (kept.store != NULL && stored_pool_read(kept.store, &id) == FOUND_YES)
+    if (kept.store != nullptr && stored_pool_read(kept.store, &id) == FOUND_YES)
         pool_kept_identify(kept.store, data, &id, pool);
     (void)store_close(kept.store);
 }

@@ -16,7 +16,7 @@ struct pool_kept {
     int64_t changed_ns; // Unix time
 
     // From pool_kept_open
-    struct store *store; // NULL: it cannot be read
+    struct store *store; // nullptr: it cannot be read
     struct error error;
     bool has_lost; // damage has destroyed records that no peer can supply
     bool has_pool;

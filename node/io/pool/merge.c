@@ -27,9 +27,9 @@ bool pool_merge_coin(const struct pool_merge *merge, unsigned number, struct mer
 {
     coin->from = (enum coin)number;
     coin->chain = pool_coins_chain(merge->from_pool, coin->from);
-    if (coin->chain != NULL)
+    if (coin->chain != nullptr)
         coin->to = pool_coins_number(merge->to_pool, coin->chain);
-    return coin->chain != NULL;
+    return coin->chain != nullptr;
 }
 
 struct place_key {

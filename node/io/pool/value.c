@@ -14,7 +14,7 @@ static bool is_file(const char *path)
 
 static bool read_file_or_name(const char *value, struct pool *pool, struct error *error)
 {
-    if (strchr(value, '/') != NULL || is_file(value))
+    if (strchr(value, '/') != nullptr || is_file(value))
         return pool_file_read(value, pool, error);
     if (pool_built_in_find(value, pool) || pool_file_read(value, pool, error))
         return true;

@@ -122,23 +122,23 @@ struct block_share {
     struct hash256 pow;
 };
 
-// Returns the header's parent. NULL if the parent is unknown, or if the block is old: a peer could
-// send an old header again to reuse its proof of work. Age is measured from the daemon's height,
-// because on a test chain a peer can supply cheap headers above it.
+// Returns the header's parent. nullptr if the parent is unknown, or if the block is old: a peer
+// could send an old header again to reuse its proof of work. Age is measured from the daemon's
+// height, because on a test chain a peer can supply cheap headers above it.
 static const struct header_node *find_recent_parent(const struct chain_port *port,
                                                     const struct header *header)
 {
     const struct header_node *parent =
         header_chain_find(sharechain_headers(port->chain), &header->prev);
-    return parent != NULL && parent->height + 1 >= sharechain_coin_height(port->chain) ? parent
-                                                                                       : NULL;
+    return parent != nullptr && parent->height + 1 >= sharechain_coin_height(port->chain) ? parent
+                                                                                          : nullptr;
 }
 
 // A valid share has the bits that the coin requires.
 static bool awaits_own_block(const struct chain_port *port, const struct block_share *found)
 {
     struct header header = header_decode(found->share.header);
-    return find_recent_parent(port, &header) != NULL &&
+    return find_recent_parent(port, &header) != nullptr &&
            target_bits_are_met(&found->pow, header.bits);
 }
 
@@ -146,16 +146,16 @@ static bool awaits_own_block(const struct chain_port *port, const struct block_s
 // This bounds the daemon's load from repeated blocks, and from the cheap ones of a test chain.
 static bool take_place(struct chain_port *port, const struct hash256 *id, struct now now)
 {
-    struct admitted_block *place = NULL;
+    struct admitted_block *place = nullptr;
     for (size_t i = 0; i < CHAIN_PORT_EMPTY_BLOCKS; i++) {
         if (mono_is_due(port->admitted[i].until, now))
             place = &port->admitted[i];
         else if (hash_equal(&port->admitted[i].id, id))
             return false;
     }
-    if (place != NULL)
+    if (place != nullptr)
         *place = (struct admitted_block){*id, mono_after(now.mono, CHAIN_PORT_EMPTY_MS)};
-    return place != NULL;
+    return place != nullptr;
 }
 
 // The header is not added: only the daemon can tell whether the coinbase is valid.
@@ -170,7 +170,7 @@ bool port_admit_empty_block(void *context, const struct chain_block *block, stru
     const struct header *header = &empty.header;
     const struct header_node *parent = find_recent_parent(port, header);
     *id = empty.id;
-    if (parent == NULL || hash_equal(id, &port->daemon_tip) ||
+    if (parent == nullptr || hash_equal(id, &port->daemon_tip) ||
         header->bits !=
             header_chain_required_bits(sharechain_headers(port->chain), parent, header->time) ||
         !target_bits_are_met(id, header->bits) || !take_place(port, id, now))

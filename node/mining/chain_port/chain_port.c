@@ -64,7 +64,7 @@ static void port_free(struct chain_port *port)
 
 void chain_port_free(struct chain_port *port)
 {
-    if (port == NULL)
+    if (port == nullptr)
         return;
     port_hashes_clear(port->hashes);
     free(port->hashes);
@@ -84,10 +84,10 @@ static void follow_daemon(struct chain_port *port)
 
 void chain_port_set_daemon_tip(struct chain_port *port, const struct hash256 *id)
 {
-    port->has_no_daemon = id == NULL;
-    port->daemon_tip = id == NULL ? (struct hash256){} : *id;
-    if (id == NULL)
-        sharechain_set_daemon_tip(port->chain, NULL);
+    port->has_no_daemon = id == nullptr;
+    port->daemon_tip = id == nullptr ? (struct hash256){} : *id;
+    if (id == nullptr)
+        sharechain_set_daemon_tip(port->chain, nullptr);
     follow_daemon(port);
 }
 
@@ -145,7 +145,7 @@ static bool port_has_link(void *context, const struct hash256 *id)
 {
     const struct chain_port *port = context;
     return hash_equal(id, &port->pool->id) ||
-           sharechain_link_verdict(port->chain, id, NULL) == VERDICT_VALID;
+           sharechain_link_verdict(port->chain, id, nullptr) == VERDICT_VALID;
 }
 
 static enum found port_is_old_link(void *context, const struct hash256 *id)
@@ -252,7 +252,7 @@ static enum clock_test test_clock(struct chain_port *port, struct share_arrival 
 // A body that does not belong to the share is a fault of the sender of both.
 static bool has_wrong_body(const struct share_arrival *arrival)
 {
-    if (arrival->body == NULL)
+    if (arrival->body == nullptr)
         return false;
     if (arrival->body_size > CHAIN_BODY_MAX)
         return true;
@@ -275,8 +275,8 @@ static void port_add_body(void *context, uint32_t source, const uint8_t *bytes, 
 // The bytes were checked before; adds the body if it was missing.
 static enum verdict add_known(struct chain_port *port, const struct share_arrival *arrival)
 {
-    if (arrival->body == NULL ||
-        sharechain_link_verdict(port->chain, arrival->id, NULL) != VERDICT_UNKNOWN)
+    if (arrival->body == nullptr ||
+        sharechain_link_verdict(port->chain, arrival->id, nullptr) != VERDICT_UNKNOWN)
         return VERDICT_VALID;
     if (has_wrong_body(arrival))
         return VERDICT_INVALID;
@@ -288,7 +288,7 @@ static enum verdict add_known(struct chain_port *port, const struct share_arriva
 // peer can alter that data, so the sender is not penalised.
 static enum verdict invalid_or_doubtful(const struct chain_port *port)
 {
-    bool is_doubtful = port->beside == NULL && sharechain_root_height(port->chain) > 0;
+    bool is_doubtful = port->beside == nullptr && sharechain_root_height(port->chain) > 0;
     return is_doubtful ? VERDICT_IGNORED : VERDICT_INVALID;
 }
 
@@ -307,7 +307,7 @@ static enum verdict add_new(struct chain_port *port, const struct share_arrival 
     if (!arrival.is_sync && !may_hash(port, &arrival, now))
         return ignore(port);
     struct hash256 pow;
-    if (arrival.is_sync && arrival.pow == NULL)
+    if (arrival.is_sync && arrival.pow == nullptr)
         arrival.pow = port_hash_find(port, arrival.share->header);
     enum clock_test clock = test_clock(port, &arrival, now, &pow);
     if (clock == CLOCK_TOO_FAR)
@@ -332,7 +332,7 @@ static enum verdict port_add_share(void *context, const struct share_arrival *ar
     if (!share_decode(port->pool, arrival->bytes, arrival->size, &share))
         return VERDICT_INVALID;
     decoded.share = &share;
-    if (arrival->id == NULL) {
+    if (arrival->id == nullptr) {
         id = header_id(share.header);
         decoded.id = &id;
     }
@@ -402,7 +402,7 @@ static size_t port_link_lacking(void *context, const struct link_lack *wanted, s
 static bool port_is_confirmed(void *context)
 {
     const struct chain_port *port = context;
-    return port->beside != NULL ||
+    return port->beside != nullptr ||
            sharechain_checkable_from(port->chain) <= sharechain_tip_height(port->chain);
 }
 
@@ -410,7 +410,7 @@ static void port_forget_source(void *context, uint32_t source)
 {
     struct chain_port *port = context;
     struct chain_port *ports[] = {port, port->beside};
-    for (size_t i = 0; i < 2 && ports[i] != NULL && ports[i]->chain != NULL; i++) {
+    for (size_t i = 0; i < 2 && ports[i] != nullptr && ports[i]->chain != nullptr; i++) {
         port_drop_held_of(ports[i], source);
         sharechain_forget_source(ports[i]->chain, source);
     }
@@ -421,7 +421,7 @@ static void port_forget_fetched(void *context)
     struct chain_port *port = context;
     struct sharechain *other = sharechain_other(port->chain);
     sharechain_forget_proven(port->chain);
-    if (other != NULL)
+    if (other != nullptr)
         sharechain_forget_proven(other);
 }
 
@@ -473,7 +473,7 @@ void chain_port_table(struct chain_port *port, struct network_chain *table)
         .side_anchor = port_side_anchor,
         .proof_stuck = port_proof_stuck,
         .is_confirmed = port_is_confirmed,
-        .work_at = port->pool->version >= 3 ? port_work_at : NULL,
+        .work_at = port->pool->version >= 3 ? port_work_at : nullptr,
         .proof_work = port_proof_work,
         .hash_ahead = port_hash_ahead,
         .is_ready = port_is_ready,
@@ -524,7 +524,7 @@ void chain_port_tick(struct chain_port *port, struct now now)
 struct mono_time chain_port_next_deadline(const struct chain_port *port)
 {
     struct mono_time next = mono_min(port_held_deadline(port), port_held_deadline(port->beside));
-    if (port->beside->chain != NULL)
+    if (port->beside->chain != nullptr)
         next = mono_min(next, port->other_until);
     if (awaits_disk(port))
         next = mono_min(next, port->retry_at);

@@ -44,7 +44,7 @@ void chain_port_set_hasher(struct chain_port *port, const struct chain_port_hash
 void chain_port_hashed(struct chain_port *port, uint64_t token, const struct hash256 *pow);
 
 // Sets the best valid block of the local daemon, which decides about deep forks and recent work.
-// NULL: the node borrows its templates, and the best header decides.
+// nullptr: the node borrows its templates, and the best header decides.
 void chain_port_set_daemon_tip(struct chain_port *port, const struct hash256 *id);
 
 // The block from which the topic keys are derived, according to the node's headers, and the

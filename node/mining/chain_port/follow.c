@@ -20,7 +20,7 @@ static uint32_t last_here(const struct chain_proof *proof, const struct sharecha
     struct hash256 next;
     *id = proof->from;
     while (port_proof_link(proof, height + 1, &next) &&
-           sharechain_link_verdict(chain, &next, NULL) == VERDICT_VALID) {
+           sharechain_link_verdict(chain, &next, nullptr) == VERDICT_VALID) {
         *id = next;
         height++;
     }
@@ -108,7 +108,7 @@ static void plan_beside(struct chain_proof *proof, uint32_t here, struct chain_p
 static void other_end(struct chain_port *port)
 {
     port_drop_held(port->beside);
-    port->beside->chain = NULL;
+    port->beside->chain = nullptr;
     port->beside->is_contradicted = false;
     sharechain_other_discard(port->chain);
 }
@@ -156,8 +156,8 @@ enum found port_proof_accept(void *context, const struct chain_proof *proven,
     if (!proof_has_more_work(proof))
         return FOUND_NO;
     if (proof->is_from_other) {
-        bool is_there =
-            other != NULL && sharechain_link_verdict(other, &proof->from, NULL) == VERDICT_VALID;
+        bool is_there = other != nullptr &&
+                        sharechain_link_verdict(other, &proof->from, nullptr) == VERDICT_VALID;
         if (is_there)
             plan_beside(proof, last_here(proof, other, &id), plan, now);
         return found_if(is_there);
@@ -259,11 +259,11 @@ enum chain_fetch port_proof_fetched(struct chain_proof *proof, struct now now)
     if (!proof->is_beside)
         return proof_has_more_work(proof) ? CHAIN_FETCH_LACKS_LINKS : CHAIN_FETCH_DONE;
     port->other_until = mono_after(now.mono, OTHER_WAITS_MS);
-    if (port->beside->chain == NULL)
+    if (port->beside->chain == nullptr)
         return CHAIN_FETCH_DONE;
     if (port->beside->is_contradicted)
         return fail(port, "a coinbase contradicts shares that could not be checked", now);
-    if (sharechain_link_verdict(port->beside->chain, &proof->walk.id, NULL) == VERDICT_VALID)
+    if (sharechain_link_verdict(port->beside->chain, &proof->walk.id, nullptr) == VERDICT_VALID)
         return try_to_replace(proof, now);
     make_room(proof);
     return CHAIN_FETCH_LACKS_LINKS;
@@ -288,12 +288,12 @@ static bool is_abandoned(const struct chain_port *port, struct now now)
 
 void follow_tick(struct chain_port *port, struct now now)
 {
-    bool has_other = sharechain_other(port->chain) != NULL;
+    bool has_other = sharechain_other(port->chain) != nullptr;
     log_deep_fork(port);
-    if (has_other && port->beside->chain == NULL)
+    if (has_other && port->beside->chain == nullptr)
         take_restored(port, now);
     // The share-chain itself discards the other chain if it cannot supply the older skeletons.
-    if (port->beside->chain == NULL || (has_other && !mono_is_due(port->other_until, now)))
+    if (port->beside->chain == nullptr || (has_other && !mono_is_due(port->other_until, now)))
         return;
     if (!has_other || is_abandoned(port, now))
         other_end(port);

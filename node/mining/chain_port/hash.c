@@ -31,16 +31,17 @@ void port_hashes_clear(struct port_hashes *hashes)
 // The id fixes the coinbase, and with it the target that the link has met.
 bool port_has_checked(const struct chain_port *port, const struct hash256 *id)
 {
-    return port->chain != NULL && sharechain_link_verdict(port->chain, id, NULL) == VERDICT_VALID;
+    return port->chain != nullptr &&
+           sharechain_link_verdict(port->chain, id, nullptr) == VERDICT_VALID;
 }
 
 uint64_t port_hash_ahead(void *context, const uint8_t *header)
 {
     struct port_hashes *hashes = ((struct chain_port *)context)->hashes;
-    if (hashes->results == NULL || hashes->begun - hashes->done == CHAIN_PORT_HASHES_MAX)
+    if (hashes->results == nullptr || hashes->begun - hashes->done == CHAIN_PORT_HASHES_MAX)
         return hashes->begun;
     struct hash256 id = header_id(header);
-    if (map_find(hashes->by_id, &id) != NULL || port_has_checked(context, &id))
+    if (map_find(hashes->by_id, &id) != nullptr || port_has_checked(context, &id))
         return hashes->begun;
     struct hash_result *result = &hashes->results[hashes->begun % RESULTS_MAX];
     if (result->is_done)
@@ -62,17 +63,17 @@ void chain_port_hashed(struct chain_port *port, uint64_t token, const struct has
 
 const struct hash256 *port_hash_find(const struct chain_port *port, const uint8_t *header)
 {
-    if (port->hashes->results == NULL)
-        return NULL;
+    if (port->hashes->results == nullptr)
+        return nullptr;
     struct hash256 id = header_id(header);
     const struct hash_result *result = map_find(port->hashes->by_id, &id);
-    return result != NULL && result->is_done ? &result->pow : NULL;
+    return result != nullptr && result->is_done ? &result->pow : nullptr;
 }
 
 void port_hash(struct chain_port *port, const uint8_t *header, struct hash256 *pow)
 {
     const struct hash256 *found = port_hash_find(port, header);
-    if (found != NULL)
+    if (found != nullptr)
         *pow = *found;
     else
         pow_hash(port->pow_memory, header, pow);

@@ -130,8 +130,8 @@ static bool is_paid_by_proof(struct chain_port *port)
 {
     struct header_budget *budget = &port->header_budget;
     const struct chain_proof *proof = port->proofs;
-    if (proof == NULL || !is_as_hard(of_one(proof->walk.link_bits), NEAR_TARGET_BITS,
-                                     of_one(sharechain_tip(port->chain).link_bits)))
+    if (proof == nullptr || !is_as_hard(of_one(proof->walk.link_bits), NEAR_TARGET_BITS,
+                                        of_one(sharechain_tip(port->chain).link_bits)))
         return false;
     if (!hash_equal(&budget->link, &proof->walk.id))
         budget->link_paid = 0;
@@ -183,7 +183,7 @@ enum verdict port_add_headers(void *context, uint32_t, const uint8_t *headers, s
     struct chain_port *port = context;
     // The source has no budget of its own, because a peer could reset that by reconnecting.
     struct header_chain *known = sharechain_headers(port->chain);
-    size_t hashed_left = port->hashes->results != NULL ? HEADERS_HASHED_MAX : SIZE_MAX;
+    size_t hashed_left = port->hashes->results != nullptr ? HEADERS_HASHED_MAX : SIZE_MAX;
     size_t first_paid = count == 0 ? 0 : count - paid_by_share(port, headers, count);
     enum verdict verdict = VERDICT_VALID;
     for (size_t i = 0; i < count && verdict == VERDICT_VALID && hashed_left > 0; i++) {
@@ -203,7 +203,7 @@ enum verdict port_add_headers(void *context, uint32_t, const uint8_t *headers, s
             buffer_reset(&port->late_headers);
             write_bytes(&port->late_headers, bytes, (count - i) * HEADER_SIZE);
         }
-        hashed_left -= pow == NULL && header_chain_count(known) != before;
+        hashed_left -= pow == nullptr && header_chain_count(known) != before;
     }
     return verdict;
 }

@@ -16,7 +16,7 @@ static struct held_link *take(struct chain_port *port, struct held_link **at)
 {
     struct held_link *held = *at;
     *at = held->next;
-    if (held->next == NULL)
+    if (held->next == nullptr)
         port->held_last = at;
     port->held_count--;
     port->held_bytes -= cost_of(held);
@@ -26,14 +26,14 @@ static struct held_link *take(struct chain_port *port, struct held_link **at)
 static size_t bytes_of_source(const struct chain_port *port, uint32_t source)
 {
     size_t bytes = 0;
-    for (const struct held_link *held = port->held_first; held != NULL; held = held->next)
+    for (const struct held_link *held = port->held_first; held != nullptr; held = held->next)
         bytes += held->source == source ? cost_of(held) : 0;
     return bytes;
 }
 
 static void drop_oldest_of(struct chain_port *port, uint32_t source)
 {
-    for (struct held_link **at = &port->held_first; *at != NULL; at = &(*at)->next) {
+    for (struct held_link **at = &port->held_first; *at != nullptr; at = &(*at)->next) {
         if ((*at)->source != source)
             continue;
         free(take(port, at));
@@ -45,7 +45,7 @@ static uint32_t dearest_source(const struct chain_port *port)
 {
     uint32_t dearest = 0;
     size_t most = 0;
-    for (const struct held_link *held = port->held_first; held != NULL; held = held->next) {
+    for (const struct held_link *held = port->held_first; held != nullptr; held = held->next) {
         size_t bytes = bytes_of_source(port, held->source);
         if (bytes > most) {
             most = bytes;
@@ -57,7 +57,7 @@ static uint32_t dearest_source(const struct chain_port *port)
 
 static bool is_held(const struct chain_port *port, const struct hash256 *object)
 {
-    for (const struct held_link *held = port->held_first; held != NULL; held = held->next) {
+    for (const struct held_link *held = port->held_first; held != nullptr; held = held->next) {
         if (hash_equal(&held->object, object))
             return true;
     }
@@ -66,7 +66,7 @@ static bool is_held(const struct chain_port *port, const struct hash256 *object)
 
 bool port_holds(const struct chain_port *port, const struct hash256 *id)
 {
-    for (const struct held_link *held = port->held_first; held != NULL; held = held->next) {
+    for (const struct held_link *held = port->held_first; held != nullptr; held = held->next) {
         struct hash256 held_id = header_id(held->bytes + share_header_at(port->pool));
         if (hash_equal(&held_id, id))
             return true;
@@ -86,7 +86,7 @@ void port_hold(struct chain_port *port, const struct share_arrival *arrival, str
     if (is_held(port, &object))
         return;
     uint32_t time = arrival->share->info.time;
-    bool has_body = arrival->body != NULL && arrival->body_size <= CHAIN_PORT_HELD_BODY;
+    bool has_body = arrival->body != nullptr && arrival->body_size <= CHAIN_PORT_HELD_BODY;
     size_t body_size = has_body ? arrival->body_size : 0;
     struct held_link *held = memory_new(1, sizeof(*held) + arrival->size + body_size);
     *held = (struct held_link){
@@ -114,14 +114,14 @@ void port_hold(struct chain_port *port, const struct share_arrival *arrival, str
 
 void port_drop_held(struct chain_port *port)
 {
-    while (port->held_first != NULL)
+    while (port->held_first != nullptr)
         free(take(port, &port->held_first));
 }
 
 void port_drop_held_of(struct chain_port *port, uint32_t source)
 {
     struct held_link **at = &port->held_first;
-    while (*at != NULL) {
+    while (*at != nullptr) {
         if ((*at)->source == source)
             free(take(port, at));
         else
@@ -132,7 +132,7 @@ void port_drop_held_of(struct chain_port *port, uint32_t source)
 void port_release_held(struct chain_port *port, struct now now)
 {
     struct held_link **at = &port->held_first;
-    while (*at != NULL) {
+    while (*at != nullptr) {
         int64_t from = (int64_t)(*at)->time - CHAIN_PORT_AHEAD_S;
         (*at)->due = when(from, now); // the clock may have been set
         if (wall_seconds(now.wall) < from) {
@@ -144,7 +144,7 @@ void port_release_held(struct chain_port *port, struct now now)
             .source = held->source,
             .bytes = held->bytes,
             .size = held->share_size,
-            .body = held->body_size == 0 ? NULL : held->bytes + held->share_size,
+            .body = held->body_size == 0 ? nullptr : held->bytes + held->share_size,
             .body_size = held->body_size,
             .is_sync = held->is_sync,
             .pow = &held->pow,
@@ -157,7 +157,7 @@ void port_release_held(struct chain_port *port, struct now now)
 struct mono_time port_held_deadline(const struct chain_port *port)
 {
     struct mono_time next = MONO_NEVER;
-    for (const struct held_link *held = port->held_first; held != NULL; held = held->next)
+    for (const struct held_link *held = port->held_first; held != nullptr; held = held->next)
         next = mono_min(next, held->due);
     return next;
 }

@@ -33,7 +33,7 @@ static size_t other_ids(const struct chain_port *port, uint32_t lowest, struct h
     const struct sharechain *other = sharechain_other(port->chain);
     struct link_view view;
     size_t count = 0;
-    if (other == NULL)
+    if (other == nullptr)
         return 0;
     for (uint32_t height = sharechain_tip_height(other);
          count < OTHER_IDS && height >= lowest && height > sharechain_root_height(other) &&
@@ -52,7 +52,7 @@ static size_t other_ids(const struct chain_port *port, uint32_t lowest, struct h
 size_t port_link_locator(void *context, uint32_t oldest, struct hash256 *ids)
 {
     struct chain_port *port = context;
-    if (sharechain_link_verdict(port->chain, &port->stuck_link, NULL) == VERDICT_VALID) {
+    if (sharechain_link_verdict(port->chain, &port->stuck_link, nullptr) == VERDICT_VALID) {
         port->wants_whole_proof = false;
         port->stuck_link = (struct hash256){};
     }
@@ -76,7 +76,7 @@ static bool start_walk(struct chain_port *port, struct chain_proof *proof)
     bool is_first = hash_equal(&proof->from, &port->pool->id);
     proof->is_from_own =
         sharechain_link(port->chain, &proof->from, &view) && view.height >= port->locator_lowest;
-    proof->is_from_other = !proof->is_from_own && !is_first && other != NULL &&
+    proof->is_from_other = !proof->is_from_own && !is_first && other != nullptr &&
                            sharechain_link(other, &proof->from, &view) &&
                            view.height > sharechain_root_height(other);
     if (is_first || proof->is_from_own || proof->is_from_other) {
@@ -110,7 +110,7 @@ struct chain_proof *port_proof_new(void *context, const struct hash256 *from)
     proof->is_memory_only = must_fit_memory(port);
     if (!start_walk(port, proof)) {
         free(proof);
-        return NULL;
+        return nullptr;
     }
     proof->skeletons = buffer_init((size_t)SKELETONS_IN_MEMORY * (2 + SKELETON_SIZE_MAX));
     proof->from_height = proof->walk.height;
@@ -121,7 +121,7 @@ struct chain_proof *port_proof_new(void *context, const struct hash256 *from)
 
 void port_proof_free(struct chain_proof *proof)
 {
-    if (proof == NULL)
+    if (proof == nullptr)
         return;
     struct chain_port *port = proof->port;
     struct chain_proof **at = &port->proofs;
@@ -139,12 +139,12 @@ void port_proof_free(struct chain_proof *proof)
 int64_t proofs_lowest_header(const struct chain_port *port)
 {
     int64_t lowest = INT64_MAX;
-    for (const struct chain_proof *proof = port->proofs; proof != NULL; proof = proof->next) {
+    for (const struct chain_proof *proof = port->proofs; proof != nullptr; proof = proof->next) {
         const struct trail *trail = &proof->trail;
         const struct trail_link *first = trail_find(trail, trail->first > 0 ? trail->first : 1);
-        if (first != NULL && first->tip_height < lowest)
+        if (first != nullptr && first->tip_height < lowest)
             lowest = first->tip_height;
-        if (first != NULL && proof->walk.tip->height < lowest)
+        if (first != nullptr && proof->walk.tip->height < lowest)
             lowest = proof->walk.tip->height;
     }
     return lowest;
@@ -283,8 +283,8 @@ static bool skip_known(struct chain_proof *proof)
     proof->is_from_own =
         height >= proof->own_lowest && sharechain_fork_height(port->chain, &id) == height;
     if (!proof->is_from_own &&
-        (proof->is_from_other || other == NULL || height <= sharechain_root_height(other) ||
-         sharechain_link_verdict(other, &id, NULL) != VERDICT_VALID))
+        (proof->is_from_other || other == nullptr || height <= sharechain_root_height(other) ||
+         sharechain_link_verdict(other, &id, nullptr) != VERDICT_VALID))
         return false;
     proof->is_from_other = !proof->is_from_own;
     proof->is_partial = false;
@@ -351,10 +351,10 @@ enum chain_proof_result port_proof_step(struct chain_proof *proof, const uint8_t
 bool port_proof_link(const struct chain_proof *proof, uint32_t height, struct hash256 *id)
 {
     const struct trail_link *link =
-        height > proof->from_height ? trail_find(&proof->trail, height) : NULL;
-    if (link != NULL)
+        height > proof->from_height ? trail_find(&proof->trail, height) : nullptr;
+    if (link != nullptr)
         *id = link->id;
-    return link != NULL;
+    return link != nullptr;
 }
 
 bool port_proof_work(const struct chain_proof *proof, uint32_t level, struct u256 *work)
@@ -369,7 +369,7 @@ bool port_proof_work(const struct chain_proof *proof, uint32_t level, struct u25
     if (port->pool->version < 3)
         return true;
     bool is_covered = trail_recent_work(trail, history_cut(port->pool, at), work);
-    if (is_covered || start == NULL || !(proof->is_from_own || proof->is_from_other))
+    if (is_covered || start == nullptr || !(proof->is_from_own || proof->is_from_other))
         return is_covered;
     is_covered = sharechain_work_at(start, &proof->from, at, &before);
     *work = u256_subtract(&proof->walk.work, &trail->links[0].work);
@@ -395,7 +395,7 @@ bool port_side_anchor(const struct chain_proof *proof, const struct bytes_view *
     const struct trail_link *link =
         trail_find(&proof->trail, (int64_t)decoded.info.link_height - 1);
     *id = decoded.info.anchor;
-    return link != NULL && !hash_equal(&link->id, id);
+    return link != nullptr && !hash_equal(&link->id, id);
 }
 
 bool port_proof_stuck(struct chain_proof *proof, uint32_t height, struct now now)
@@ -403,11 +403,11 @@ bool port_proof_stuck(struct chain_proof *proof, uint32_t height, struct now now
     struct chain_port *port = proof->port;
     const struct trail_link *link = trail_find(&proof->trail, height);
     // The clock is slow, and another start would stop at the same link.
-    if (link == NULL || link->time > wall_seconds(now.wall))
+    if (link == nullptr || link->time > wall_seconds(now.wall))
         return false;
     if (proof->is_beside) {
         port->beside->is_contradicted =
-            port->beside->chain != NULL && sharechain_root_height(port->beside->chain) > 0;
+            port->beside->chain != nullptr && sharechain_root_height(port->beside->chain) > 0;
         return port->beside->is_contradicted;
     }
     if (!mono_is_due(port->whole_proof_at, now))

@@ -27,7 +27,7 @@ struct held_link {
 
 struct port_hashes {
     struct chain_port_hasher hasher;
-    struct hash_result *results; // a ring, by token; NULL without a hasher
+    struct hash_result *results; // a ring, by token; nullptr without a hasher
     struct map *by_id;
     uint64_t begun, done; // all tokens below `done` have their result
 };
@@ -79,7 +79,8 @@ struct chain_port {
     bool expects_better;             // a partial proof had more work, so the next ones are stored
     uint64_t refetches;              // times that the other chain was fetched again
     unsigned failures; // versions 1 and 2: fetches that began too high; each doubles the depth
-    // The port of the other chain, whose `chain` is NULL while there is none. It has no `beside`.
+    // The port of the other chain, whose `chain` is nullptr while there is none. It has no
+    // `beside`.
     struct chain_port *beside;
     struct network_chain beside_table;
     struct mono_time other_until; // when the other chain is discarded, if it is abandoned
@@ -124,7 +125,7 @@ void port_hashes_clear(struct port_hashes *hashes);
 // True for a link of the port's chain. Any peer can send its skeleton again, so it is not hashed.
 bool port_has_checked(const struct chain_port *port, const struct hash256 *id);
 uint64_t port_hash_ahead(void *context, const uint8_t *header);
-// The proof of work of a header, if it was computed ahead; else NULL.
+// The proof of work of a header, if it was computed ahead; else nullptr.
 const struct hash256 *port_hash_find(const struct chain_port *port, const uint8_t *header);
 void port_hash(struct chain_port *port, const uint8_t *header, struct hash256 *pow);
 

@@ -27,12 +27,12 @@ void agreement_judge(struct agreement *agreement, const struct node_core *core,
         return;
     const struct header_chain *headers = sharechain_headers(core->sharechain);
     const struct header_node *prev = header_chain_find(headers, &newest->prev);
-    if (prev == NULL && !hash_equal(&newest->prev, &agreement->refused_tip))
+    if (prev == nullptr && !hash_equal(&newest->prev, &agreement->refused_tip))
         return;
     const struct header_node *best = header_chain_best(headers);
-    bool has_rules = prev != NULL && follows(headers, prev, newest);
+    bool has_rules = prev != nullptr && follows(headers, prev, newest);
     bool is_same = has_rules && !trails_other_pace(best, prev);
-    agreement->is_slow_on_u = prev != NULL && !has_rules && header_is_last_slow(prev);
+    agreement->is_slow_on_u = prev != nullptr && !has_rules && header_is_last_slow(prev);
     // The header of the next block may come before its template, so the lag must last a minute.
     bool is_left =
         agreement->is_slow_on_u && best->pace.stays_slow &&
@@ -43,6 +43,6 @@ void agreement_judge(struct agreement *agreement, const struct node_core *core,
     bool differs =
         !is_same && (is_fast_for_pool || !block_template_has_pace(newest, chain, PACE_USUAL));
     agreement->state = differs ? AGREEMENT_DIFFERS : is_same ? AGREEMENT_SAME : AGREEMENT_UNKNOWN;
-    if (backend != NULL)
+    if (backend != nullptr)
         backend_set_disagreement(backend, newest, differs);
 }

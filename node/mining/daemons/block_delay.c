@@ -28,8 +28,8 @@ double block_delay_follow(struct block_delay *block_delay, const struct seen_blo
     if (hash_equal(&block_delay->tip.id, &tip->id))
         return 0;
     const struct header_node *header =
-        headers == NULL ? NULL : header_chain_find(headers, &tip->id);
-    if (headers != NULL && header == NULL)
+        headers == nullptr ? nullptr : header_chain_find(headers, &tip->id);
+    if (headers != nullptr && header == nullptr)
         return 0; // it is still being fetched
     double since = total;
     size_t kept = 0;
@@ -37,9 +37,9 @@ double block_delay_follow(struct block_delay *block_delay, const struct seen_blo
         const struct seen_block *block = &block_delay->awaited[i].place;
         if (block->height > tip->height)
             block_delay->awaited[kept++] = block_delay->awaited[i];
-        else if (header == NULL ? hash_equal(&block->id, &tip->id)
-                                : header_chain_is_on_branch(headers, header, block->height,
-                                                            &block->id) == FOUND_YES)
+        else if (header == nullptr ? hash_equal(&block->id, &tip->id)
+                                   : header_chain_is_on_branch(headers, header, block->height,
+                                                               &block->id) == FOUND_YES)
             since = fmin(since, block_delay->awaited[i].total);
     }
     block_delay->count = kept;

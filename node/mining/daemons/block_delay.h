@@ -32,7 +32,7 @@ struct block_delay {
 void block_delay_note(struct block_delay *block_delay, const struct seen_block *block,
                       double total);
 // Sets the source's tip. Returns how much of the total's latest growth was spent on an outdated
-// block. `headers` is NULL for the auxiliary chain, where a tip proves only itself and not its
+// block. `headers` is nullptr for the auxiliary chain, where a tip proves only itself and not its
 // ancestors.
 double block_delay_follow(struct block_delay *block_delay, const struct seen_block *tip,
                           const struct header_chain *headers, double total);

@@ -30,7 +30,7 @@ void blocks_submit_relayed(struct node_blocks *blocks, const struct hash256 *id,
     // The rejection of a peer's altered copy would count as that of the block found here, which the
     // node submits from its own bytes anyway.
     const struct ledger_block *block = ledger_find(blocks->books->ledger, blocks->coin, id);
-    if (block != NULL && block_is_found_here(block))
+    if (block != nullptr && block_is_found_here(block))
         return;
     char hash[65];
     log_event(blocks->core->log, LOG_INFO, "network",
@@ -84,7 +84,7 @@ static void offer_due(struct node_blocks *blocks)
 void blocks_resume(struct node_blocks *blocks)
 {
     struct ledger *ledger = blocks->books->ledger;
-    if (ledger == NULL || blocks->daemons->backend == NULL)
+    if (ledger == nullptr || blocks->daemons->backend == nullptr)
         return;
     chain_reader_restart(&blocks->reader);
     blocks_handed_resume(&blocks->handed);
@@ -118,7 +118,7 @@ static void note_peer_result(struct node_blocks *blocks, const struct block_repo
 {
     const struct kept_block *handed = blocks_handed_find(&blocks->handed, &report->hash);
     // A solo block has no share that would bring it into the ledger.
-    if (handed != NULL && !handed->is_taken && report->fate == BLOCK_REJECTED) {
+    if (handed != nullptr && !handed->is_taken && report->fate == BLOCK_REJECTED) {
         ledger_add(blocks->books->ledger, &(struct ledger_block){.coin = blocks->coin,
                                                                  .id = handed->id,
                                                                  .height = handed->height,
@@ -126,7 +126,7 @@ static void note_peer_result(struct node_blocks *blocks, const struct block_repo
                                                                  .loss.signs = SIGN_HANDED});
         blocks->has_rejection = true;
     }
-    ledger_note_report(blocks->books->ledger, blocks->coin, report, handed != NULL);
+    ledger_note_report(blocks->books->ledger, blocks->coin, report, handed != nullptr);
 }
 
 bool blocks_take_rejection(struct node_blocks *blocks)
@@ -143,7 +143,7 @@ void blocks_result(void *context, const struct block_report *report)
     hash_to_display(&report->hash, hash);
     bool is_good = report->fate == BLOCK_ACCEPTED || report->fate == BLOCK_KNOWN;
     struct ledger_block *block = ledger_find(blocks->books->ledger, blocks->coin, &report->hash);
-    bool is_ours = block != NULL && block_is_found_here(block);
+    bool is_ours = block != nullptr && block_is_found_here(block);
     log_event(blocks->core->log, is_good ? LOG_INFO : LOG_WARN, "blocks",
               is_ours ? "result of a found block" : "result of a block found by a peer",
               LOG_TEXT("chain", chain_reader_name(&blocks->reader)), LOG_TEXT("hash", hash),
@@ -177,18 +177,18 @@ void blocks_result(void *context, const struct block_report *report)
 void blocks_lender_result(struct node_blocks *blocks, const struct hash256 *id, const char *failure)
 {
     struct ledger_block *block = ledger_find(blocks->books->ledger, blocks->coin, id);
-    enum block_fate fate = failure == NULL ? BLOCK_ACCEPTED : BLOCK_UNREACHABLE;
-    const char *reason = failure == NULL ? "submitted by a peer" : failure;
+    enum block_fate fate = failure == nullptr ? BLOCK_ACCEPTED : BLOCK_UNREACHABLE;
+    const char *reason = failure == nullptr ? "submitted by a peer" : failure;
     stopwatch_block_answered(blocks->stopwatch,
                              &(struct stopwatch_answer){.id = id,
-                                                        .is_taken = failure == NULL,
+                                                        .is_taken = failure == nullptr,
                                                         .fate = block_fate_text(fate),
                                                         .reason = reason});
-    if (block == NULL || block_is_paying(block))
+    if (block == nullptr || block_is_paying(block))
         return;
     char hash[65];
     hash_to_display(id, hash);
-    log_event(blocks->core->log, failure == NULL ? LOG_INFO : LOG_WARN, "blocks",
+    log_event(blocks->core->log, failure == nullptr ? LOG_INFO : LOG_WARN, "blocks",
               "result of a block that was handed over",
               LOG_TEXT("chain", chain_reader_name(&blocks->reader)), LOG_TEXT("hash", hash),
               LOG_TEXT("fate", block_fate_text(fate)), LOG_TEXT("reason", reason));
@@ -236,7 +236,7 @@ void blocks_open(struct node_blocks *blocks)
                                            .context = blocks};
     chain_reader_open(&blocks->reader);
     blocks->handed.daemons = blocks->daemons;
-    blocks->timer = net_timer_new(blocks->core->loop, NULL, NULL);
+    blocks->timer = net_timer_new(blocks->core->loop, nullptr, nullptr);
 }
 
 void blocks_close(struct node_blocks *blocks)
@@ -247,7 +247,7 @@ void blocks_close(struct node_blocks *blocks)
 
 void blocks_turn_ended(struct node_blocks *blocks, struct now now)
 {
-    if (blocks->has_due && blocks->daemons->backend != NULL)
+    if (blocks->has_due && blocks->daemons->backend != nullptr)
         offer_due(blocks);
     chain_reader_turn_ended(&blocks->reader, now);
     const struct ledger *ledger = blocks->books->ledger;
@@ -266,13 +266,13 @@ void blocks_find_losses(struct node_blocks *blocks, const struct block_template 
                         struct now now)
 {
     const struct node_daemons *daemons = blocks->daemons;
-    bool has_daemon = daemons->backend != NULL && !daemons_fail(daemons);
+    bool has_daemon = daemons->backend != nullptr && !daemons_fail(daemons);
     struct ledger_sight sight = {.is_daemon_behind =
                                      has_daemon && daemons->behind.state == BEHIND_PROVEN,
                                  .is_borrowing = block_template_is_borrowed(in_work)};
     if (has_daemon && !sight.is_daemon_behind)
         sight.block_template = chain_query_template(daemons->backend);
-    if (sight.block_template == NULL && sight.is_borrowing)
+    if (sight.block_template == nullptr && sight.is_borrowing)
         sight.block_template = in_work;
     net_timer_start(blocks->timer,
                     ledger_find_losses(blocks->books->ledger, blocks->coin, &sight, now));

@@ -63,13 +63,13 @@ void blocks_relay_aux(struct swarm *swarm, const struct hash256 *share,
 void blocks_resume(struct node_blocks *blocks);
 // Call at the end of each turn of the loop.
 void blocks_turn_ended(struct node_blocks *blocks, struct now now);
-// Call after blocks_turn_ended. in_work: the coin's template that miners work on; NULL: none.
+// Call after blocks_turn_ended. in_work: the coin's template that miners work on; nullptr: none.
 void blocks_find_losses(struct node_blocks *blocks, const struct block_template *in_work,
                         struct now now);
 // True once after a daemon has rejected a borrower's block, which has a template of this node.
 bool blocks_take_rejection(struct node_blocks *blocks);
 // Records the result of a block that was handed over, unless the node's daemon's chain has it.
-// failure: why it was not delivered; NULL if the lender reports that it has submitted the block.
+// failure: why it was not delivered; nullptr if the lender reports that it has submitted the block.
 void blocks_lender_result(struct node_blocks *blocks, const struct hash256 *id,
                           const char *failure);
 // An event of the daemons; the context is the struct node_blocks.

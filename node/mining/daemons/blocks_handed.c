@@ -92,13 +92,14 @@ const struct kept_block *blocks_handed_find(const struct blocks_handed *handed,
                                             const struct hash256 *id)
 {
     size_t i = index_of(handed, id);
-    return i < handed->count ? &handed->items[i] : NULL;
+    return i < handed->count ? &handed->items[i] : nullptr;
 }
 
 bool blocks_handed_is_at_risk(const struct blocks_handed *handed, const struct hash256 *id)
 {
     const struct kept_block *block = blocks_handed_find(handed, id);
-    return block != NULL && !block->is_taken && store_durable(store_of(handed)) < block->sequence;
+    return block != nullptr && !block->is_taken &&
+           store_durable(store_of(handed)) < block->sequence;
 }
 
 bool blocks_handed_is_stalled(const struct blocks_handed *handed, struct mono_time now)
@@ -120,7 +121,7 @@ static bool load_kept(void *context, struct bytes_view key, struct bytes_view va
     read_bytes(&name, block.id.bytes, sizeof(block.id.bytes));
     kept_fields(&codec, &block);
     if (reader_is_done(&name) && codec_is_done(&codec) && handed->count < BLOCKS_HANDED_MAX &&
-        blocks_handed_find(handed, &block.id) == NULL)
+        blocks_handed_find(handed, &block.id) == nullptr)
         handed->items[handed->count++] = block;
     return true;
 }

@@ -35,7 +35,7 @@ struct blocks_handed {
 
 // Submits and stores a whole block.
 void blocks_handed_add(struct blocks_handed *handed, int64_t height, struct bytes_view bytes);
-// NULL if the block is not kept.
+// nullptr if the block is not kept.
 const struct kept_block *blocks_handed_find(const struct blocks_handed *handed,
                                             const struct hash256 *id);
 // True if the end of the process would lose this block.

@@ -30,7 +30,7 @@ static bool follow_tip(struct chain_behind *behind, const struct behind_evidence
     bool is_first = hash_is_zero(&behind->tip);
     behind->tip = newest->prev;
     behind->height = newest->height - 1;
-    return !is_first && ledger_find(evidence->ledger, evidence->coin, &behind->tip) == NULL &&
+    return !is_first && ledger_find(evidence->ledger, evidence->coin, &behind->tip) == nullptr &&
            !evidence->is_tip_handed;
 }
 
@@ -70,7 +70,7 @@ static bool is_far_above(const struct header_node *header, int64_t height)
 static int64_t lead_age_ms(const struct header_node *best, int64_t height, struct now now)
 {
     const struct header_node *first = best;
-    while (first->parent != NULL && is_far_above(first->parent, height))
+    while (first->parent != nullptr && is_far_above(first->parent, height))
         first = first->parent;
     return header_age_ms(first, now);
 }
@@ -83,11 +83,12 @@ static enum behind_state judge_own(struct chain_behind *behind,
     const struct header_node *best = header_chain_best(headers);
     const struct header_node *tip =
         hash_equal(&best->id, prev) ? best : header_chain_find(headers, prev);
-    if (tip == NULL && !header_chain_has(headers, prev))
+    if (tip == nullptr && !header_chain_has(headers, prev))
         return behind->state; // its header is still being fetched
     bool is_first = hash_is_zero(&behind->tip), has_new_tip = follow_tip(behind, evidence);
     if (is_first || has_new_tip) // a restart of the node must not make an old tip young
-        behind->tip_at.ms = now.mono.ms - (is_first && tip != NULL ? header_age_ms(tip, now) : 0);
+        behind->tip_at.ms =
+            now.mono.ms - (is_first && tip != nullptr ? header_age_ms(tip, now) : 0);
     behind->is_still = !is_test_chain(evidence) && now.mono.ms - behind->tip_at.ms >= STILL_MS;
     if (has_new_tip && is_test_chain(evidence) && !is_on_best_branch(headers, behind->height, prev))
         behind->dead_end = best->id;
@@ -96,12 +97,12 @@ static enum behind_state judge_own(struct chain_behind *behind,
     behind->is_on_fork = behind->is_stalled = false;
     // A tip that has left memory is weeks old.
     bool is_led = is_far_above(best, behind->height) &&
-                  (tip == NULL || header_node_leads(best, tip, BEHIND_LEVELS));
+                  (tip == nullptr || header_node_leads(best, tip, BEHIND_LEVELS));
     if (!is_led || hash_equal(&best->id, &behind->dead_end))
         return BEHIND_NO;
-    bool is_far_ahead = tip == NULL || header_node_leads(best, tip, FORK_LEVELS);
+    bool is_far_ahead = tip == nullptr || header_node_leads(best, tip, FORK_LEVELS);
     const struct refused_branches *refused = backend_refused_branches(evidence->backend);
-    if (refused != NULL ? is_refused(headers, refused) : was_on_fork) {
+    if (refused != nullptr ? is_refused(headers, refused) : was_on_fork) {
         behind->is_on_fork = is_far_ahead;
         return BEHIND_NO;
     }
@@ -110,11 +111,11 @@ static enum behind_state judge_own(struct chain_behind *behind,
     if (behind->state == BEHIND_UNKNOWN || (is_far_ahead && behind->state != BEHIND_PROVEN))
         behind->since =
             mono_min(behind->since, mono_after(now.mono, -lead_age_ms(best, behind->height, now)));
-    bool is_sure = refused != NULL && now.mono.ms - behind->since.ms >= LEAD_MS;
+    bool is_sure = refused != nullptr && now.mono.ms - behind->since.ms >= LEAD_MS;
     if (!is_sure && behind->state != BEHIND_PROVEN)
         return BEHIND_SUSPECTED;
     behind->is_stalled = is_far_ahead && !is_test_chain(evidence) &&
-                         (tip == NULL || header_age_ms(tip, now) > STALLED_MS);
+                         (tip == nullptr || header_age_ms(tip, now) > STALLED_MS);
     return BEHIND_PROVEN;
 }
 

@@ -20,7 +20,7 @@
 void chain_reader_open(struct chain_reader *reader)
 {
     // The timer only wakes the loop. chain_reader_turn_ended does the work.
-    reader->timer = net_timer_new(reader->core->loop, NULL, NULL);
+    reader->timer = net_timer_new(reader->core->loop, nullptr, nullptr);
 }
 
 void chain_reader_close(struct chain_reader *reader)
@@ -31,7 +31,7 @@ void chain_reader_close(struct chain_reader *reader)
 void chain_reader_restart(struct chain_reader *reader)
 {
     // Without a tip, the next one counts as new, so that all blocks are checked again.
-    ledger_set_tip(reader->books->ledger, reader->coin, NULL);
+    ledger_set_tip(reader->books->ledger, reader->coin, nullptr);
     reader->arrivals = 0;
     reader->wanted_height = 0;
 }
@@ -46,12 +46,12 @@ void chain_reader_answered(void *context, const struct chain_query_question *que
 {
     struct chain_reader *reader = context;
     bool is_wanted = !question->is_by_id && question->height == reader->wanted_height;
-    if (is_wanted && id != NULL)
+    if (is_wanted && id != nullptr)
         reader->wanted = *id;
     // If all is answered, the next request may follow at once. But a daemon that lacks the wanted
     // height has a shorter chain than the known tip, and asking it again without a pause would
     // spin.
-    if (reader->unanswered > 0 && (id != NULL || !is_wanted) && --reader->unanswered == 0)
+    if (reader->unanswered > 0 && (id != nullptr || !is_wanted) && --reader->unanswered == 0)
         reader->ask_at = net_loop_now(reader->core->loop).mono;
     ledger_receive(reader->books->ledger, reader->coin,
                    &(struct ledger_answer){question, id, reader->checked, reader->context});
@@ -65,7 +65,7 @@ static bool next_height(struct chain_reader *reader, enum block_need need, int64
                                  : ledger_txid_height(ledger, reader->coin, height);
 }
 
-// Gives the ledger the wanted block, or NULL. True if that begins a gap.
+// Gives the ledger the wanted block, or nullptr. True if that begins a gap.
 static bool deliver(struct chain_reader *reader, const uint8_t *bytes, size_t size)
 {
     struct ledger *ledger = reader->books->ledger;
@@ -88,7 +88,7 @@ static void on_block_arrived(void *context, const uint8_t *bytes, size_t size, c
     reader->ask_at = now;
     reader->read_at = mono_after(now, PAUSE_FACTOR * (now.ms - reader->requested_at.ms));
     reader->tries = 0;
-    if (bytes == NULL) {
+    if (bytes == nullptr) {
         reader->refusers |= 1u << reader->daemon;
         if (chain_query_choose_daemon(reader->daemons->backend, reader->refusers, &reader->daemon))
             return;
@@ -101,7 +101,7 @@ static void on_block_arrived(void *context, const uint8_t *bytes, size_t size, c
                   "coin daemon does not supply a block, records of payments may have a gap",
                   LOG_TEXT("chain", chain_reader_name(reader)),
                   LOG_I64("height", reader->wanted_height), LOG_TEXT("problem", error));
-    if (bytes == NULL && (begins_gap || !reader->has_refused)) {
+    if (bytes == nullptr && (begins_gap || !reader->has_refused)) {
         reader->retry_ms =
             backoff_next(begins_gap ? 0 : reader->retry_ms, REFUSED_FIRST_MS, REFUSED_MAX_MS);
         reader->retry_at = mono_after(now, reader->retry_ms);
@@ -128,13 +128,13 @@ static void follow_tip(struct chain_reader *reader, struct now now)
     struct chain_query_tip tip;
     struct backend *backend = reader->daemons->backend;
     bool has_daemon =
-        backend != NULL && (reader->coin == COIN_OWN || !backend_is_only_sought(backend));
+        backend != nullptr && (reader->coin == COIN_OWN || !backend_is_only_sought(backend));
     bool has_tip = has_daemon && chain_query_tip(backend, &tip);
     if (has_tip && !hash_equal(&tip.id, &reader->tip.id)) {
         reader->tip = tip;
         reader->tip_at = now.mono;
     }
-    ledger_set_tip(ledger, reader->coin, has_tip ? &tip : NULL);
+    ledger_set_tip(ledger, reader->coin, has_tip ? &tip : nullptr);
     const struct chain_behind *behind = &reader->daemons->behind;
     ledger_review_disputes(ledger, reader->coin,
                            chain_behind_is_cut_off(behind, reader->coin, now));
@@ -219,7 +219,7 @@ static struct mono_time request(struct chain_reader *reader, struct now now)
         chain_query_request_block(reader->daemons->backend, reader->daemon, &reader->wanted,
                                   &events);
     else
-        on_block_arrived(reader, NULL, 0, "no usable answer to getblock");
+        on_block_arrived(reader, nullptr, 0, "no usable answer to getblock");
     // Each try begins with the question for the block's id. A daemon that is down does not answer
     // that, so an outage uses up no tries and is not mistaken for a refusal.
     reader->wanted = (struct hash256){};
@@ -228,10 +228,10 @@ static struct mono_time request(struct chain_reader *reader, struct now now)
 
 void chain_reader_turn_ended(struct chain_reader *reader, struct now now)
 {
-    if (reader->coin == COIN_AUX && reader->core->pool->aux_chain == NULL)
+    if (reader->coin == COIN_AUX && reader->core->pool->aux_chain == nullptr)
         return;
     follow_tip(reader, now);
-    if (reader->daemons->backend == NULL || chain_query_is_busy(reader->daemons->backend))
+    if (reader->daemons->backend == nullptr || chain_query_is_busy(reader->daemons->backend))
         return;
     retry_if_due(reader, now);
     struct mono_time seek_at = seek_txid(reader, now);

@@ -28,7 +28,7 @@ static struct backend *open_backend(const struct node_daemons *daemons,
             .url = is_local ? local : settings->urls.items[i],
             .user = settings->user,
             .password = settings->password,
-            .cookie_file = settings->cookie[0] == '\0' ? NULL : settings->cookie,
+            .cookie_file = settings->cookie[0] == '\0' ? nullptr : settings->cookie,
             .is_local = is_local,
             .data = daemons->core->config->data,
         };
@@ -104,13 +104,13 @@ bool daemons_open(struct node_daemons *daemons, struct error *error)
             "reload again",
             NODE_DAEMONS_LEFT_MAX);
     struct backend *backend = is_aux ? open_aux(daemons, error) : open_own(daemons, error);
-    if (backend == NULL)
+    if (backend == nullptr)
         return false;
     daemons->is_removed = is_aux && daemons->has_url && !daemons_are_named(daemons);
     daemons->has_url = daemons_are_named(daemons);
-    if (daemons->backend != NULL) {
+    if (daemons->backend != nullptr) {
         struct mono_time until = mono_after(net_loop_now(daemons->core->loop).mono, LEFT_FOR_MS);
-        backend_take_over(daemons->is_removed ? NULL : backend, daemons->backend);
+        backend_take_over(daemons->is_removed ? nullptr : backend, daemons->backend);
         daemons->left[daemons->left_count++] = (struct daemons_left){daemons->backend, until};
     }
     daemons->backend = backend;
@@ -141,7 +141,7 @@ size_t daemons_count(const struct node_daemons *daemons)
 
 bool daemons_fail(const struct node_daemons *daemons)
 {
-    return daemons->backend == NULL || backend_is_failing(daemons->backend);
+    return daemons->backend == nullptr || backend_is_failing(daemons->backend);
 }
 
 bool daemons_are_current(const struct node_daemons *daemons)
@@ -159,7 +159,7 @@ void daemons_configure(const struct node_daemons *daemons)
 void daemons_submit_block(const struct node_daemons *daemons, const struct hash256 *id,
                           const uint8_t *block, size_t size)
 {
-    if (daemons->backend != NULL)
+    if (daemons->backend != nullptr)
         backend_submit_block(daemons->backend, id, block, size);
     for (size_t i = 0; i < daemons->left_count; i++)
         backend_submit_block(daemons->left[i].backend, id, block, size);
@@ -181,5 +181,5 @@ void daemons_close(struct node_daemons *daemons)
         backend_free(daemons->left[i].backend);
     daemons->left_count = 0;
     backend_free(daemons->backend);
-    daemons->backend = NULL;
+    daemons->backend = nullptr;
 }

@@ -25,7 +25,7 @@ struct node_daemons {
     enum coin coin;
     struct backend_events events; // of each backend
     // State
-    struct backend *backend; // in use; NULL if the pool lacks this coin
+    struct backend *backend; // in use; nullptr if the pool lacks this coin
     struct daemons_left {
         struct backend *backend;
         struct mono_time until;

@@ -23,7 +23,7 @@ static const char *const powers[] = {
     "\"Power\":",                            // Whatsminer
     "\"ApproximateMinerPowerConsumption\":", // Braiins OS
     "WALLPOWER[",                            // Avalon A15
-    NULL,
+    nullptr,
 };
 static const char *const temperatures[] = {
     "\"temp\":",          // AxeOS
@@ -35,13 +35,13 @@ static const char *const temperatures[] = {
     "\"TMax\":",          // Avalon Nano 3S in JSON; presumed, as there is no capture
     "MTmax[",
     "HBOTemp[", // the board of an Avalon Q, whose TMax is 0 while it sleeps
-    NULL,
+    nullptr,
 };
 // Antminer S9 and L3+; the hottest counts. "temp1" and "temp31" are boards, not chips.
 static const char *const chip_sensors[][2] = {{"\"temp2_"}, {"\"temp3_"}, {"\"temp4_"}};
-static const char *const gigahashes[] = {"\"hashRate\":", NULL}; // AxeOS
+static const char *const gigahashes[] = {"\"hashRate\":", nullptr}; // AxeOS
 // Avalon. The fan target of AxeOS is left out: it shuts down at 75 °C, whatever that setting is.
-static const char *const targets[] = {"TarT[", "\"TarT\":", NULL};
+static const char *const targets[] = {"TarT[", "\"TarT\":", nullptr};
 
 struct reply_value {
     double numbers[NUMBERS_MAX];
@@ -56,14 +56,14 @@ static bool read_next(struct bytes_view *remainder, const char *name, struct rep
     size_t name_size = strlen(name);
     const uint8_t *found = memmem(remainder->data, remainder->size, name, name_size);
     value->count = 0;
-    if (found == NULL)
+    if (found == nullptr)
         return false;
     remainder->size -= (size_t)(found - remainder->data) + name_size;
     remainder->data = found + name_size;
     memcpy(text, remainder->data, remainder->size < VALUE_SIZE ? remainder->size : VALUE_SIZE - 1);
     char *at = text, *end;
-    if (strchr(":[", name[name_size - 1]) == NULL)
-        at += strcspn(at, ":") + (strchr(at, ':') != NULL); // skip the board's number
+    if (strchr(":[", name[name_size - 1]) == nullptr)
+        at += strcspn(at, ":") + (strchr(at, ':') != nullptr); // skip the board's number
     at += strspn(at, " \t\r\n[\"");
     for (; value->count < NUMBERS_MAX; at = end + strspn(end, " \t\r\n,-")) {
         double number = strtod(at, &end);
@@ -83,7 +83,7 @@ static double plausible(double value, double most)
 static double find_highest(struct bytes_view reply, const char *const *names, double most)
 {
     double highest = NAN;
-    for (; *names != NULL && isnan(highest); names++) {
+    for (; *names != nullptr && isnan(highest); names++) {
         struct reply_value value;
         for (struct bytes_view remainder = reply; read_next(&remainder, *names, &value);) {
             for (size_t i = 0; i < value.count; i++)
@@ -103,7 +103,7 @@ static double find_avalon_power(struct bytes_view reply)
     // MPO is the limit of the work mode, also while the device sleeps.
     if (!(read_next(&remainder, " PS[", &supply) || read_next(&remainder, "\"PS\":", &supply)) ||
         supply.count < 6)
-        return find_highest(reply, (const char *const[]){" MPO[", "\"MPO\":", NULL}, WATTS_MAX);
+        return find_highest(reply, (const char *const[]){" MPO[", "\"MPO\":", nullptr}, WATTS_MAX);
     bool is_nano_3 = supply.numbers[1] == 0 && supply.numbers[2] == 0;
     return plausible(supply.numbers[is_nano_3 ? 5 : supply.count > 6 ? 6 : 4], WATTS_MAX);
 }

@@ -58,7 +58,7 @@ struct device {
 
 // A connection to the cgminer API, which outlives its device until it is closed.
 struct cgminer_call {
-    struct device *device; // NULL: no longer wanted
+    struct device *device; // nullptr: no longer wanted
     const char *request;
     struct net_connection *connection;
     struct net_timer *timer; // its time limit
@@ -74,7 +74,7 @@ struct device_candidate {
 struct device_candidates {
     const struct devices *devices;
     struct net_addresses own;
-    struct device_candidate *items; // NULL between two looks
+    struct device_candidate *items; // nullptr between two looks
     size_t count;
     struct stratum_walk walk;
 };
@@ -136,15 +136,15 @@ static void take_figure(struct device *device, double *figure, double value)
     device->useful_ways |= 1u << device->round.way;
 }
 
-// Ends a request. text: NULL without an answer.
+// Ends a request. text: nullptr without an answer.
 static void finish(struct device *device, const void *text, size_t size)
 {
     struct device_round *round = &device->round;
     struct device_figures read;
-    device->exchange = NULL;
-    device->call = NULL;
-    round->has_answer = round->has_answer || text != NULL;
-    if (text != NULL && device_reply_read(text, size, &read)) {
+    device->exchange = nullptr;
+    device->call = nullptr;
+    round->has_answer = round->has_answer || text != nullptr;
+    if (text != nullptr && device_reply_read(text, size, &read)) {
         take_figure(device, &round->figures.watts, read.watts);
         take_figure(device, &round->figures.temperature_c, read.temperature_c);
         take_figure(device, &round->figures.hashrate, read.hashrate);
@@ -152,7 +152,7 @@ static void finish(struct device *device, const void *text, size_t size)
             round->figures.target_c = read.target_c;
     }
     // Every firmware with the cgminer API answers "summary".
-    if (is_complete(&round->figures) || (text == NULL && round->way == SUMMARY))
+    if (is_complete(&round->figures) || (text == nullptr && round->way == SUMMARY))
         end_round(device);
     else
         request_next(device, round->way + 1);
@@ -161,7 +161,7 @@ static void finish(struct device *device, const void *text, size_t size)
 static void on_answered(void *context, const struct http_answer *answer)
 {
     bool is_good = answer->result == HTTP_OK && answer->status == 200;
-    finish(context, is_good ? answer->body->data : NULL, is_good ? answer->body->size : 0);
+    finish(context, is_good ? answer->body->data : nullptr, is_good ? answer->body->size : 0);
 }
 
 static void on_connected(void *context, struct net_connection *connection)
@@ -176,7 +176,7 @@ static void on_received(void *context, struct net_connection *connection, const 
 {
     struct cgminer_call *call = context;
     write_bytes(&call->reply, data, size);
-    if (call->reply.failed || memchr(data, 0, size) != NULL)
+    if (call->reply.failed || memchr(data, 0, size) != nullptr)
         net_connection_reset(connection);
 }
 
@@ -184,8 +184,8 @@ static void on_closed(void *context, struct net_connection *, const char *)
 {
     struct cgminer_call *call = context;
     bool is_whole = !call->reply.failed && call->reply.size > 0;
-    if (call->device != NULL)
-        finish(call->device, is_whole ? call->reply.data : NULL, call->reply.size);
+    if (call->device != nullptr)
+        finish(call->device, is_whole ? call->reply.data : nullptr, call->reply.size);
     net_timer_free(call->timer);
     buffer_clear(&call->reply);
     free(call);
@@ -257,7 +257,7 @@ static void request_next(struct device *device, enum way first)
             request_axeos(device);
         else
             request_cgminer(device);
-        if (device->exchange != NULL || device->call != NULL)
+        if (device->exchange != nullptr || device->call != nullptr)
             return;
     }
     end_round(device);
@@ -279,13 +279,13 @@ static void begin_round(struct device *device)
 
 static void free_device(struct device *device)
 {
-    if (device->exchange != NULL)
+    if (device->exchange != nullptr)
         http_exchange_cancel(device->exchange);
-    if (device->call != NULL) {
-        device->call->device = NULL;
+    if (device->call != nullptr) {
+        device->call->device = nullptr;
         net_connection_reset(device->call->connection);
     }
-    if (device->exchange != NULL || device->call != NULL)
+    if (device->exchange != nullptr || device->call != nullptr)
         device->devices->asked--;
     free(device);
 }
@@ -357,8 +357,8 @@ static void take_up(struct devices *devices, struct device_candidate *candidate)
 {
     const struct hash256 *key = &candidate->worker.key;
     struct device *device = map_find(devices->all, key);
-    if (device == NULL || !ip_equal(&device->address.ip, &candidate->address.ip)) {
-        if (device != NULL)
+    if (device == nullptr || !ip_equal(&device->address.ip, &candidate->address.ip)) {
+        if (device != nullptr)
             free_device(map_remove(devices->all, key));
         device = memory_new(1, sizeof(*device));
         *device = (struct device){.devices = devices,
@@ -379,14 +379,14 @@ static void clear_candidates(struct device_candidates *candidates)
 {
     free(candidates->items);
     free(candidates->own.items);
-    *candidates = (struct device_candidates){.items = NULL};
+    *candidates = (struct device_candidates){.items = nullptr};
 }
 
 // False if the look at the connections needs another turn.
 static bool look_further(struct devices *devices)
 {
     struct device_candidates *candidates = &devices->candidates;
-    if (candidates->items == NULL)
+    if (candidates->items == nullptr)
         *candidates = (struct device_candidates){
             devices, net_interfaces_addresses(devices->options.loop),
             .items = memory_new(DEVICES_MAX, sizeof(*candidates->items))};
@@ -411,8 +411,8 @@ static void on_timer(void *context, struct now now)
         net_timer_start(devices->timer, now.mono);
         return;
     }
-    while ((device = map_next(devices->all, &cursor)) != NULL) {
-        bool is_pending = device->exchange != NULL || device->call != NULL;
+    while ((device = map_next(devices->all, &cursor)) != nullptr) {
+        bool is_pending = device->exchange != nullptr || device->call != nullptr;
         if (device->look != devices->look)
             free_device(map_remove_current(devices->all, cursor));
         else if (!is_pending && devices->asked < REQUESTS_AT_ONCE &&
@@ -435,9 +435,9 @@ struct devices *devices_new(const struct devices_options *options)
     devices->all = map_new(options->env);
     devices->client = http_client_new(options->loop);
     devices->timer = net_timer_new(options->loop, on_timer, devices);
-    if (devices->client == NULL) {
+    if (devices->client == nullptr) {
         devices_free(devices);
-        return NULL;
+        return nullptr;
     }
     net_timer_start(devices->timer, now_of(devices).mono);
     return devices;
@@ -447,9 +447,9 @@ void devices_free(struct devices *devices)
 {
     size_t cursor = 0;
     void *device;
-    if (devices == NULL)
+    if (devices == nullptr)
         return;
-    while ((device = map_next(devices->all, &cursor)) != NULL)
+    while ((device = map_next(devices->all, &cursor)) != nullptr)
         free_device(device);
     clear_candidates(&devices->candidates);
     map_free(devices->all);
@@ -461,25 +461,26 @@ void devices_free(struct devices *devices)
 static const struct device *find(const struct devices *devices, const struct script *payout,
                                  const char *worker)
 {
-    if (devices == NULL || map_count(devices->all) == 0)
-        return NULL;
+    if (devices == nullptr || map_count(devices->all) == 0)
+        return nullptr;
     struct hash256 key = worker_key(payout, worker);
     const struct device *device = map_find(devices->all, &key);
-    return device != NULL && device->look == devices->look ? device : NULL;
+    return device != nullptr && device->look == devices->look ? device : nullptr;
 }
 
 bool devices_is_hot(const struct devices *devices, const struct script *payout, const char *worker)
 {
     struct hash256 key = worker_key(payout, worker);
-    const struct hot_device *hot = devices ? map_find(devices->options.heat->devices, &key) : NULL;
-    return hot != NULL && hot->exceeded_c > 0;
+    const struct hot_device *hot =
+        devices ? map_find(devices->options.heat->devices, &key) : nullptr;
+    return hot != nullptr && hot->exceeded_c > 0;
 }
 
 bool devices_find(const struct devices *devices, const struct script *payout, const char *worker,
                   struct now now, struct device_figures *figures)
 {
     const struct device *device = find(devices, payout, worker);
-    if (device == NULL || !has_figures(device, now))
+    if (device == nullptr || !has_figures(device, now))
         return false;
     *figures = device->figures;
     return true;
@@ -489,5 +490,5 @@ struct ip devices_address(const struct devices *devices, const struct script *pa
                           const char *worker)
 {
     const struct device *device = find(devices, payout, worker);
-    return device == NULL ? (struct ip){.family = IP_NONE} : device->address.ip;
+    return device == nullptr ? (struct ip){.family = IP_NONE} : device->address.ip;
 }

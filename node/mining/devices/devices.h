@@ -44,15 +44,15 @@ struct devices_options {
 
 struct devices;
 
-// NULL if the system lacks resources. Begins at once.
+// nullptr if the system lacks resources. Begins at once.
 struct devices *devices_new(const struct devices_options *options);
-void devices_free(struct devices *devices); // NULL is allowed
+void devices_free(struct devices *devices); // nullptr is allowed
 // The guard for addresses: true if the device there may be asked.
 bool devices_may_request(const struct devices_options *options,
                          const struct device_session *session);
 bool devices_is_hot(const struct devices *devices, const struct script *payout, const char *worker);
 // The last figures of a worker's device. False if none arrived in the last ten minutes, if several
-// devices share the worker's name, or if devices is NULL.
+// devices share the worker's name, or if devices is nullptr.
 bool devices_find(const struct devices *devices, const struct script *payout, const char *worker,
                   struct now now, struct device_figures *figures);
 // The address at which that device is asked; IP_NONE if it is not.

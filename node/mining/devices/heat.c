@@ -43,12 +43,12 @@ static bool load_record(void *context, struct bytes_view key, struct bytes_view 
     return true;
 }
 
-// device: NULL for the record of heated_at.
+// device: nullptr for the record of heated_at.
 static void save(struct heat *heat, struct bytes_view key, struct hot_device *device)
 {
     struct buffer value = buffer_init(SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &value);
-    if (device == NULL)
+    if (device == nullptr)
         codec_wall(&codec, "heated_at", &heat->heated_at);
     else
         device_fields(&codec, device);
@@ -64,16 +64,16 @@ static double limit_of(const struct heat *heat, const struct heat_reading *readi
 void heat_see(struct heat *heat, const struct heat_reading *worker, struct now now)
 {
     struct hot_device *device = map_find(heat->devices, &worker->key);
-    if (device != NULL && ip_equal(&device->last.address, &worker->address))
+    if (device != nullptr && ip_equal(&device->last.address, &worker->address))
         device->gone_at = mono_after(now.mono, RESTART_MS);
 }
 
 void heat_read(struct heat *heat, struct heat_reading reading, struct now now)
 {
     struct hot_device *device = map_find(heat->devices, &reading.key);
-    if (device == NULL && heat->limit_c > 0 && reading.temperature_c > limit_of(heat, &reading))
+    if (device == nullptr && heat->limit_c > 0 && reading.temperature_c > limit_of(heat, &reading))
         map_set(heat->devices, &reading.key, device = memory_new(1, sizeof(*device)));
-    if (device == NULL)
+    if (device == nullptr)
         return;
     if (isnan(reading.temperature_c)) {
         reading.temperature_c = device->last.temperature_c;
@@ -111,7 +111,7 @@ static bool judge(struct heat *heat, struct hot_device *device, struct now now)
     bool is_recent = now.wall.ms - device->since.ms <= RELAPSE_MS;
     if (is_hot && device->exceeded_c == 0 && !is_recent) {
         device->since = heat->heated_at = now.wall;
-        save(heat, RECORD_NO_KEY, NULL);
+        save(heat, RECORD_NO_KEY, nullptr);
     }
     if (!is_hot && device->exceeded_c > 0)
         record_remove(heat->store, RECORD_HOT_DEVICE, key);
@@ -138,7 +138,7 @@ void heat_follow(struct heat *heat, double limit_c, struct now now)
     heat->limit_c = limit_c;
     heat->count = 0;
     struct stratum_totals totals = stratum_totals(heat->stratum, now);
-    for (size_t cursor = 0; (device = map_next(heat->devices, &cursor)) != NULL;) {
+    for (size_t cursor = 0; (device = map_next(heat->devices, &cursor)) != nullptr;) {
         if (totals.admitting_ms == 0 || device->gone_at.ms == 0)
             device->gone_at = mono_after(now.mono, RETURN_MS);
         if (!judge(heat, device, now))

@@ -27,7 +27,7 @@ static const struct token_limit tips_limit = {.count = 1, .per_ms = 2000, .burst
 struct coin_borrowing {
     enum coin coin;
     struct borrower_coin parts;
-    struct block_template *in_use; // NULL unless the work has a borrowed template
+    struct block_template *in_use; // nullptr unless the work has a borrowed template
     struct block_template *next;   // has arrived, and is not reported yet
     struct token_bucket tips;
     struct mono_time expires_at; // of the work's template; MONO_NEVER: not the borrower's concern
@@ -71,7 +71,7 @@ static bool may_log(struct node_borrower *borrower)
 bool borrower_is_allowed(const struct node_borrower *borrower, enum coin coin)
 {
     const struct node_core *core = borrower->core;
-    return config_borrows(core->config) && (coin == COIN_OWN || core->pool->aux_chain != NULL);
+    return config_borrows(core->config) && (coin == COIN_OWN || core->pool->aux_chain != nullptr);
 }
 
 static bool is_in_demand(const struct node_borrower *borrower, enum coin coin)
@@ -121,13 +121,13 @@ static void forget_templates(struct coin_borrowing *of)
 {
     block_template_release(of->in_use);
     block_template_release(of->next);
-    of->in_use = of->next = NULL;
+    of->in_use = of->next = nullptr;
     of->expires_at = MONO_NEVER;
 }
 
 static const struct block_template *newest_of(const struct coin_borrowing *of)
 {
-    return of->next != NULL ? of->next : of->in_use;
+    return of->next != nullptr ? of->next : of->in_use;
 }
 
 static bool mines_empty_blocks(const struct coin_borrowing *of)
@@ -145,7 +145,7 @@ void borrower_want(struct node_borrower *borrower, enum coin coin, bool is_wante
             set_state(borrower, of, BORROW_SEEKING);
         return;
     }
-    if (of->in_use != NULL && is_allowed)
+    if (of->in_use != nullptr && is_allowed)
         log_event(borrower->core->log, LOG_INFO, "borrow",
                   "coin daemon works, no longer borrowing templates",
                   LOG_TEXT("chain", chain_name(borrower, coin)));
@@ -177,7 +177,7 @@ static struct borrower_evidence evidence_of(struct node_borrower *borrower)
     const struct block_template *aux = newest_of(&borrower->coins[COIN_AUX]);
     return (struct borrower_evidence){.chain = borrower->core->sharechain,
                                       .aux_tips = &borrower->aux_tips,
-                                      .aux_height = aux == NULL ? 0 : aux->height,
+                                      .aux_height = aux == nullptr ? 0 : aux->height,
                                       .now = now_of(borrower)};
 }
 
@@ -187,7 +187,7 @@ static struct loan_check on_check(void *context, enum coin coin, const struct by
     struct block_template *lent =
         block_template_decode(bytes->data, bytes->size, &(struct hash256){});
     struct loan_check check = {.verdict = LOAN_INVALID};
-    if (lent != NULL)
+    if (lent != nullptr)
         check = borrower_check(&evidence, coin, lent);
     block_template_release(lent);
     return check;
@@ -213,7 +213,7 @@ static void take(struct node_borrower *borrower, struct coin_borrowing *of,
     struct borrow_status *status = of->parts.status;
     struct now now = now_of(borrower);
     const struct block_template *last = newest_of(of);
-    if (last != NULL && hash_equal(&last->lender, &next->lender) && next->time > last->time)
+    if (last != nullptr && hash_equal(&last->lender, &next->lender) && next->time > last->time)
         borrower_handed_note_renewal(&of->handed, next, now);
     if (!mines_empty_blocks(of))
         status->empty_since = now.mono;
@@ -240,7 +240,7 @@ static void on_template(void *context, enum coin coin, const struct loan_lender 
     if (!is_in_demand(borrower, coin))
         return; // the network learns that at the end of the turn
     struct block_template *lent = block_template_decode(bytes->data, bytes->size, &lender->id.hash);
-    assert(lent != NULL); // on_check has decoded these bytes
+    assert(lent != nullptr); // on_check has decoded these bytes
     // With a later minimum, the node would reject the shares of its miners. The headers give the
     // minimum that consensus needs.
     if (lent->min_time > clock)
@@ -279,7 +279,7 @@ static void on_tips(void *context, const struct hash256 *tips, size_t count)
         borrower->empty = (struct empty_choice){.is_led = false};
     const struct header_node *prev =
         borrower_empty_choose(&borrower->empty, chain, tips, count, now);
-    if (prev == NULL) {
+    if (prev == nullptr) {
         of->has_old_tip = borrower->empty.has_old_tip;
         if (mines_empty_blocks(of))
             leave_tip(borrower, of);
@@ -300,16 +300,16 @@ static void on_tips(void *context, const struct hash256 *tips, size_t count)
 // if no template waits any more.
 static struct mono_time report_next(struct coin_borrowing *of, struct now now)
 {
-    if (of->next == NULL)
+    if (of->next == nullptr)
         return MONO_NEVER;
-    bool is_new_block = of->in_use == NULL || !hash_equal(&of->in_use->prev, &of->next->prev);
+    bool is_new_block = of->in_use == nullptr || !hash_equal(&of->in_use->prev, &of->next->prev);
     bool has_cost =
-        of->in_use == NULL || (of->coin == COIN_OWN && of->next->height > of->in_use->height);
+        of->in_use == nullptr || (of->coin == COIN_OWN && of->next->height > of->in_use->height);
     if (is_new_block && !has_cost && !token_bucket_take(&of->tips, &tips_limit, 1, now.mono))
         return mono_after(now.mono, (int64_t)tips_limit.per_ms);
     block_template_release(of->in_use);
     of->in_use = of->next;
-    of->next = NULL;
+    of->next = nullptr;
     return MONO_NEVER;
 }
 
@@ -336,7 +336,7 @@ static const char *end_text(enum loan_end end)
     case LOAN_END_UNDELIVERED:
         return "it has not delivered a found block";
     }
-    return NULL;
+    return nullptr;
 }
 
 static void on_lender_left(void *context, enum coin coin, const struct loan_lender *lender,
@@ -346,7 +346,7 @@ static void on_lender_left(void *context, enum coin coin, const struct loan_lend
     struct coin_borrowing *of = &borrower->coins[coin];
     bool is_fault = loan_end_is_fault(end);
     of->parts.status->lenders_left += is_fault ? 1 : 0;
-    if (end_text(end) != NULL && may_log(borrower)) {
+    if (end_text(end) != nullptr && may_log(borrower)) {
         char address[ENDPOINT_TEXT_SIZE];
         swarm_endpoint_text(borrower->swarm, &lender->endpoint, address);
         log_event(borrower->core->log, is_fault ? LOG_WARN : LOG_INFO, "borrow",
@@ -371,7 +371,7 @@ static void on_lender_left(void *context, enum coin coin, const struct loan_lend
 static void await_verdict(struct coin_borrowing *of, struct handed_over block, struct now now)
 {
     borrower_handed_add(&of->handed, block, now);
-    if (newest_of(of) != NULL)
+    if (newest_of(of) != nullptr)
         borrower_handed_note_tip(&of->handed, newest_of(of), now);
 }
 
@@ -408,7 +408,7 @@ static void on_receipt(void *context, const struct loan_block *block, enum loan_
 static void resume_blocks(struct node_borrower *borrower, struct coin_borrowing *of, struct now now)
 {
     const struct ledger *ledger = of->parts.blocks->books->ledger;
-    if (of->has_resumed || ledger == NULL)
+    if (of->has_resumed || ledger == nullptr)
         return;
     of->has_resumed = true;
     struct ledger_list found = ledger_found(ledger, of->coin);
@@ -420,7 +420,7 @@ static void resume_blocks(struct node_borrower *borrower, struct coin_borrowing 
             continue;
         if (find->is_kept && of->coin == COIN_OWN && borrower->trust.allows_empty_blocks)
             borrower_offers_add(&borrower->offers, &block->id, block->height,
-                                (struct bytes_view){NULL, 0});
+                                (struct bytes_view){nullptr, 0});
         if (!find->is_kept && (!find->has_fate || (is_recent && block_is_taken(block))))
             await_verdict(
                 of,
@@ -455,7 +455,7 @@ static void look(struct node_borrower *borrower, struct now now)
     const struct borrower_evidence evidence = evidence_of(borrower);
     borrower->look_at = mono_after(now.mono, LOOK_MS);
     read_trust(borrower);
-    if (newest_of(aux) != NULL && borrower_check_is_stalled(&evidence, &newest_of(aux)->prev)) {
+    if (newest_of(aux) != nullptr && borrower_check_is_stalled(&evidence, &newest_of(aux)->prev)) {
         aux->has_old_tip = true;
         leave_tip(borrower, aux);
     }
@@ -493,7 +493,7 @@ struct node_borrower *borrower_new(const struct node_core *core,
 {
     struct node_borrower *borrower = memory_new(1, sizeof(*borrower));
     borrower->core = core;
-    borrower->timer = net_timer_new(core->loop, NULL, NULL);
+    borrower->timer = net_timer_new(core->loop, nullptr, nullptr);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
         borrower->coins[coin] =
             (struct coin_borrowing){.coin = coin, .parts = coins[coin], .expires_at = MONO_NEVER};
@@ -525,7 +525,7 @@ void borrower_connect(struct node_borrower *borrower, struct swarm *swarm)
 
 void borrower_free(struct node_borrower *borrower)
 {
-    if (borrower == NULL)
+    if (borrower == nullptr)
         return;
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
         forget_templates(&borrower->coins[coin]);

@@ -48,7 +48,7 @@ void borrower_free(struct node_borrower *borrower);
 bool borrower_is_allowed(const struct node_borrower *borrower, enum coin coin);
 // Begins or ends the search for templates. Call it at each turn of the loop.
 void borrower_want(struct node_borrower *borrower, enum coin coin, bool is_wanted);
-// The template to mine on, which the borrower owns; NULL if there is none.
+// The template to mine on, which the borrower owns; nullptr if there is none.
 struct block_template *borrower_template(const struct node_borrower *borrower, enum coin coin);
 // Restores a borrowed template of the previous process in a live upgrade.
 void borrower_continue(struct node_borrower *borrower, enum coin coin,

@@ -93,7 +93,7 @@ static bool is_over(const struct borrower_bars *bars, const struct lasting_bar *
         ledger_find(blocks->books->ledger, blocks->coin, &bar->block);
     bool is_trusted = trust->trusts_all || loan_trust_names(trust, &bar->lender.hash);
     if (!config_borrows(blocks->core->config) || !is_trusted ||
-        (block != NULL && block_is_paying(block)))
+        (block != nullptr && block_is_paying(block)))
         return true;
     return blocks->coin == COIN_AUX ? aux_left_ms(bar, now) <= 0 : is_in_headers(bars, bar, now);
 }
@@ -102,7 +102,7 @@ void borrower_bars_review(struct borrower_bars *bars, struct loan_trust *trust, 
 {
     enum coin coin = bars->blocks->coin;
     // In a live upgrade, the earlier process writes to the store until the books are opened.
-    if (!bars->is_loaded && bars->blocks->books->ledger != NULL)
+    if (!bars->is_loaded && bars->blocks->books->ledger != nullptr)
         load(bars);
     for (size_t i = bars->count; i > 0; i--) {
         if (!is_over(bars, &bars->items[i - 1], trust, now))

@@ -28,7 +28,7 @@ static bool borrower_check_is_old(const struct sharechain *chain, const struct h
 {
     const struct header_chain *headers = sharechain_headers(chain);
     const struct header_node *node = header_chain_find(headers, prev);
-    if (node == NULL)
+    if (node == nullptr)
         return header_chain_has(headers, prev); // it has left memory
     return header_node_leads(header_chain_best(headers), node, BEHIND_LEVELS_MAX);
 }
@@ -40,9 +40,9 @@ static struct loan_check check_own(const struct borrower_evidence *evidence,
     const struct header_node *prev = header_chain_find(headers, &lent->prev);
     if (borrower_check_is_old(evidence->chain, &lent->prev))
         return (struct loan_check){.verdict = LOAN_UNUSABLE};
-    if (prev == NULL && header_chain_verdict(headers, &lent->prev) != VERDICT_INVALID)
+    if (prev == nullptr && header_chain_verdict(headers, &lent->prev) != VERDICT_INVALID)
         return (struct loan_check){.verdict = LOAN_LACKS_HEADER, .prev = lent->prev};
-    if (prev == NULL || !follows_own_rules(evidence->chain, prev, lent))
+    if (prev == nullptr || !follows_own_rules(evidence->chain, prev, lent))
         return (struct loan_check){.verdict = LOAN_INVALID};
     // On testnet4 the bits depend on the time, and jobs have the time of this node.
     uint32_t clock = (uint32_t)wall_seconds(evidence->now.wall);
@@ -92,7 +92,7 @@ static enum loan_verdict check_aux(const struct borrower_evidence *evidence,
                                    const struct block_template *lent)
 {
     const struct aux_chain *aux = sharechain_pool(evidence->chain)->aux_chain;
-    if (aux == NULL || lent->has_witness || lent->branch.count > AUX_BRANCH_MAX ||
+    if (aux == nullptr || lent->has_witness || lent->branch.count > AUX_BRANCH_MAX ||
         hash_is_zero(&lent->prev) ||
         !share_value_is_valid(aux->nominal_value, lent->coinbase_value))
         return LOAN_INVALID;

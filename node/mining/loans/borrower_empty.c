@@ -22,21 +22,21 @@ static const struct header_node *follow(struct empty_choice *choice, const struc
     const struct pool *pool = sharechain_pool(chain);
     const struct header_chain *headers = sharechain_headers(chain);
     const struct header_node *followed = header_chain_find(headers, &choice->followed);
-    if (followed != NULL &&
+    if (followed != nullptr &&
         (mono_is_due(choice->followed_until, now) || is_old(pool, followed, now))) {
         // The followed header has expired. It must not get another minute as the best header.
         choice->is_led = true;
         choice->led_since = mono_after(now.mono, -EMPTY_FOLLOWED_MS);
-        followed = NULL;
+        followed = nullptr;
     }
     choice->has_old_tip = false;
     for (size_t i = 0; i < count; i++) {
         const struct header_node *tip = header_chain_find(headers, &tips[i]);
-        if (tip == NULL || is_old(pool, tip, now)) {
+        if (tip == nullptr || is_old(pool, tip, now)) {
             choice->has_old_tip = true;
             continue;
         }
-        if (followed != NULL && tip != followed && !has_more_work(tip, followed))
+        if (followed != nullptr && tip != followed && !has_more_work(tip, followed))
             continue;
         followed = tip;
         choice->followed = tip->id;
@@ -52,8 +52,8 @@ const struct header_node *borrower_empty_choose(struct empty_choice *choice,
 {
     const struct header_node *followed = follow(choice, chain, tips, count, now);
     const struct header_node *best = header_chain_best(sharechain_headers(chain));
-    if (followed == NULL)
-        return NULL;
+    if (followed == nullptr)
+        return nullptr;
     // Further headers do not prolong the minute: on testnet4 they cost next to nothing.
     if (!choice->is_led)
         choice->led_since = now.mono;

@@ -29,7 +29,7 @@ struct empty_choice {
     struct mono_time parent_since;
 };
 
-// Takes the present tips of the peers, and returns the header to build on, or NULL.
+// Takes the present tips of the peers, and returns the header to build on, or nullptr.
 const struct header_node *borrower_empty_choose(struct empty_choice *choice,
                                                 const struct sharechain *chain,
                                                 const struct hash256 *tips, size_t count,

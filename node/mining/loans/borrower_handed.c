@@ -61,7 +61,7 @@ static const char *failure_of(enum loan_receipt receipt)
     case LOAN_RECEIPT_LATER:
         return "the lender has not answered";
     }
-    return NULL;
+    return nullptr;
 }
 
 void borrower_handed_note_receipt(struct borrower_handed *handed, const struct hash256 *id,
@@ -71,7 +71,7 @@ void borrower_handed_note_receipt(struct borrower_handed *handed, const struct h
         struct handed_over *block = item_at(handed, i);
         if (!hash_equal(&block->id, id))
             continue;
-        block->is_acknowledged = failure_of(receipt) == NULL;
+        block->is_acknowledged = failure_of(receipt) == nullptr;
         // An outage of this node may have delayed the block.
         block->is_excused |= mono_is_due(mono_after(block->at, LOAN_SILENT_MS), now);
         if (block->is_acknowledged || (block->is_on_newest && receipt < LOAN_RECEIPT_NONE))
@@ -97,16 +97,16 @@ static void report(struct borrower_handed *handed, const struct handed_over *blo
     struct node_blocks *blocks = handed->blocks;
     const struct ledger_block *found = ledger_find(blocks->books->ledger, blocks->coin, &block->id);
     // The receipt may have been lost with its connection.
-    if (block->next_tip == NEXT_TIP_FOLLOWS && found != NULL && !block_is_taken(found))
-        blocks_lender_result(blocks, &block->id, NULL);
-    if (block->next_tip == NEXT_TIP_UNCLEAR && found != NULL && !found->find.has_fate)
+    if (block->next_tip == NEXT_TIP_FOLLOWS && found != nullptr && !block_is_taken(found))
+        blocks_lender_result(blocks, &block->id, nullptr);
+    if (block->next_tip == NEXT_TIP_UNCLEAR && found != nullptr && !found->find.has_fate)
         blocks_lender_result(blocks, &block->id, failure_of(LOAN_RECEIPT_NONE));
     if (block->next_tip == NEXT_TIP_FOLLOWS || block->next_tip == NEXT_TIP_UNCLEAR)
         return;
     bool is_proven = !block->is_excused && block->is_spoiled;
     // If an auxiliary block were wrongly reported as lost, no headers could correct that. So
     // without proof the receipt stands, and the ledger will doubt the block.
-    bool may_arrive = blocks->coin == COIN_AUX && found != NULL && block_is_taken(found) &&
+    bool may_arrive = blocks->coin == COIN_AUX && found != nullptr && block_is_taken(found) &&
                       block->next_tip == NEXT_TIP_NONE && !is_proven;
     if (!may_arrive)
         blocks_lender_result(blocks, &block->id,

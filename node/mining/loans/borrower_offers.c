@@ -77,7 +77,7 @@ static bool judge(struct borrower_offers *offers, struct empty_offer *offer,
                                     !is_buried && !mono_is_due(offer->missing_at, now)))
         return true;
     if (followed == FOUND_YES && !block_is_taken(block))
-        blocks_lender_result(offers->blocks, &offer->id, NULL);
+        blocks_lender_result(offers->blocks, &offer->id, nullptr);
     if (followed == FOUND_NO && offer->state != OFFER_MISSING)
         blocks_lender_result(offers->blocks, &offer->id,
                              is_reached ? "the coin's chain has another block at its height"
@@ -99,7 +99,7 @@ struct mono_time borrower_offers_step(struct borrower_offers *offers, struct now
         struct empty_offer *offer = &offers->items[i];
         struct ledger_block *block =
             ledger_find(offers->blocks->books->ledger, COIN_OWN, &offer->id);
-        if (block != NULL &&
+        if (block != nullptr &&
             (offer->is_offered ? judge(offers, offer, block, now) : begin(offers, offer, block)))
             i++;
         else

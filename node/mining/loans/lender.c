@@ -30,10 +30,10 @@ struct lender {
     const struct node_daemons *daemons;
     struct blocks_handed *handed;
     enum coin coin;
-    struct block_template *newest; // of the last offer; NULL: none
+    struct block_template *newest; // of the last offer; nullptr: none
     struct mono_time withdraw_at;  // MONO_NEVER unless a template waits for its header
     struct lent_templates lent;
-    struct pow_memory *pow_memory; // NULL until a block needs it
+    struct pow_memory *pow_memory; // nullptr until a block needs it
     struct completed_block completed[COMPLETED_MAX];
     struct ring completed_ring;
     size_t waiting_count; // completed blocks that wait for their share
@@ -61,7 +61,7 @@ static void end_wait(struct lender *lender, struct completed_block *completed)
 
 void lender_free(struct lender *lender)
 {
-    if (lender == NULL)
+    if (lender == nullptr)
         return;
     for (size_t i = 0; i < COMPLETED_MAX; i++)
         end_wait(lender, &lender->completed[i]);
@@ -94,7 +94,7 @@ static void offer(struct lender *lender, struct block_template *newest, struct m
 // unknown prev at once, and waits a second after an empty answer.
 static bool lacks_header(const struct lender *lender, const struct block_template *newest)
 {
-    return newest != NULL && lender->coin == COIN_OWN &&
+    return newest != nullptr && lender->coin == COIN_OWN &&
            !header_chain_has(sharechain_headers(lender->core->sharechain), &newest->prev);
 }
 
@@ -104,24 +104,24 @@ static void follow_template(struct lender *lender, struct block_template *newest
     // The template of a failed daemon still serves the own miners. Borrowers can find a better one.
     if (!is_on(lender->core) || block_template_is_borrowed(newest) ||
         daemons_fail(lender->daemons) || blocks_handed_is_stalled(lender->handed, now))
-        newest = NULL;
+        newest = nullptr;
     if (newest != lender->newest && lacks_header(lender, newest)) {
         // The work causes a turn each second while it lacks that header.
         lender->withdraw_at = mono_min(lender->withdraw_at, mono_after(now, HEADER_WAIT_MS));
-        newest = now.ms < lender->withdraw_at.ms ? lender->newest : NULL;
+        newest = now.ms < lender->withdraw_at.ms ? lender->newest : nullptr;
     } else {
         lender->withdraw_at = MONO_NEVER;
     }
     if (newest == lender->newest)
         return;
     block_template_release(lender->newest);
-    lender->newest = newest == NULL ? NULL : block_template_hold(newest);
-    if (newest != NULL) {
+    lender->newest = newest == nullptr ? nullptr : block_template_hold(newest);
+    if (newest != nullptr) {
         offer(lender, newest, now);
         return;
     }
     lent_templates_retire(&lender->lent, now);
-    swarm_lend(lender->swarm, lender->coin, NULL);
+    swarm_lend(lender->swarm, lender->coin, nullptr);
 }
 
 void lender_template_lent(struct lender *lender)
@@ -150,7 +150,7 @@ static void relay(const struct lender *lender, const struct completed_block *com
     if (!handed_block_decode(completed->handed.data, completed->handed.size, lender->coin, &block))
         return;
     const struct block_template *block_template = lent_templates_find(&lender->lent, &block);
-    if (block_template == NULL || !is_block_of(share, lender->coin, block_template))
+    if (block_template == nullptr || !is_block_of(share, lender->coin, block_template))
         return;
     if (lender->coin == COIN_AUX) {
         blocks_relay_aux(lender->swarm, &completed->share, block_template);
@@ -194,7 +194,7 @@ static struct completed_block *find_completed(struct lender *lender, const struc
         if (hash_equal(&lender->completed[i].id, id))
             return &lender->completed[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 static size_t count_on_tip(const struct lender *lender, const struct hash256 *prev)
@@ -210,11 +210,11 @@ static size_t count_on_tip(const struct lender *lender, const struct hash256 *pr
 static bool has_work(struct lender *lender, const struct handed_block *block)
 {
     struct hash256 pow;
-    if (lender->pow_memory == NULL)
+    if (lender->pow_memory == nullptr)
         lender->pow_memory = pow_memory_new(lender->core->pool->chain->pow);
     pow_hash(lender->pow_memory, block->proof, &pow);
     if (lender->coin == COIN_AUX)
-        return aux_pow_fault(block->head, block->head_size, &pow) == NULL;
+        return aux_pow_fault(block->head, block->head_size, &pow) == nullptr;
     return target_bits_are_met(&pow, block->header.bits);
 }
 
@@ -259,7 +259,7 @@ static enum loan_receipt acknowledge(struct lender *lender, const struct hash256
     struct completed_block *completed = find_completed(lender, id);
     if (blocks_handed_is_at_risk(lender->handed, id))
         return LOAN_RECEIPT_NONE;
-    if (completed == NULL || completed->has_receipt)
+    if (completed == nullptr || completed->has_receipt)
         return LOAN_RECEIPT_KNOWN;
     completed->has_receipt = true;
     return LOAN_RECEIPT_SUBMITTED;
@@ -270,11 +270,12 @@ enum loan_receipt lender_complete(struct lender *lender, const struct bytes_view
     struct handed_block block;
     if (!handed_block_decode(bytes->data, bytes->size, lender->coin, &block))
         return LOAN_RECEIPT_INVALID;
-    if (find_completed(lender, &block.id) != NULL ||
-        blocks_handed_find(lender->handed, &block.id) != NULL)
+    if (find_completed(lender, &block.id) != nullptr ||
+        blocks_handed_find(lender->handed, &block.id) != nullptr)
         return acknowledge(lender, &block.id);
     const struct block_template *block_template = lent_templates_find(&lender->lent, &block);
-    if (block_template == NULL || count_on_tip(lender, &block.header.prev) >= LENDER_BLOCKS_PER_TIP)
+    if (block_template == nullptr ||
+        count_on_tip(lender, &block.header.prev) >= LENDER_BLOCKS_PER_TIP)
         return LOAN_RECEIPT_NO_TEMPLATE;
     if (!has_work(lender, &block) || !submit(lender, &block, block_template))
         return LOAN_RECEIPT_INVALID;
@@ -284,7 +285,7 @@ enum loan_receipt lender_complete(struct lender *lender, const struct bytes_view
 
 struct lender_view lender_view(const struct lender *lender)
 {
-    if (lender == NULL)
+    if (lender == nullptr)
         return (struct lender_view){};
     struct loan_stats loans = swarm_loans(lender->swarm, lender->coin);
     return (struct lender_view){.is_on = is_on(lender->core),

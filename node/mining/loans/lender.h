@@ -40,10 +40,10 @@ struct lender_view {
 struct lender *lender_new(const struct node_core *core, struct swarm *swarm,
                           struct node_blocks *blocks);
 void lender_free(struct lender *lender);
-// Call at the end of each turn of the loop with the node's newest template of this coin; NULL if
+// Call at the end of each turn of the loop with the node's newest template of this coin; nullptr if
 // there is none, or if the daemon refuses its blocks.
 void lender_turn_ended(struct lender *lender, struct block_template *newest, struct now now);
-// All zero for NULL.
+// All zero for nullptr.
 struct lender_view lender_view(const struct lender *lender);
 
 // The events of struct loan_lender_events.

@@ -70,8 +70,8 @@ const struct block_template *lent_templates_add(struct lent_templates *lent,
     size_t size = block_template_memory_size(block_template) + block_template->mweb_size;
     lent_templates_retire(lent, now);
     struct block_template *last =
-        lent->count == 0 ? NULL : lent->items[lent->count - 1].block_template;
-    bool follows = last != NULL && is_same_block(last, block_template);
+        lent->count == 0 ? nullptr : lent->items[lent->count - 1].block_template;
+    bool follows = last != nullptr && is_same_block(last, block_template);
     bool is_repeated = follows && has_same_txs(last, block_template);
     while (!is_repeated && !has_room(lent, size) &&
            !(follows && is_same_block(lent->items[0].block_template, block_template)))
@@ -96,15 +96,16 @@ static bool has_commitment_of(const struct handed_block *block,
                               const struct block_template *block_template)
 {
     const struct hash256 *commitment = &block_template->witness_commitment;
-    return !block_template->has_witness || memmem(block->coinbase, block->coinbase_size,
-                                                  commitment->bytes, sizeof(*commitment)) != NULL;
+    return !block_template->has_witness ||
+           memmem(block->coinbase, block->coinbase_size, commitment->bytes, sizeof(*commitment)) !=
+               nullptr;
 }
 
 struct block_template *lent_templates_find(const struct lent_templates *lent,
                                            const struct handed_block *block)
 {
     const struct header *header = &block->header;
-    struct block_template *found = NULL;
+    struct block_template *found = nullptr;
     for (size_t i = lent->count; i-- > 0;) {
         struct block_template *block_template = lent->items[i].block_template;
         if (!hash_equal(&block_template->prev, &header->prev) ||

@@ -43,7 +43,7 @@ void lent_templates_mark(struct lent_templates *lent);
 void lent_templates_retire(struct lent_templates *lent, struct mono_time now);
 // Drops the templates whose time is over.
 void lent_templates_expire(struct lent_templates *lent, struct mono_time now);
-// The template that, combined with this block's coinbase, yields its header; NULL if none does.
+// The template that, combined with this block's coinbase, yields its header; nullptr if none does.
 // Among several, the witness commitment decides.
 struct block_template *lent_templates_find(const struct lent_templates *lent,
                                            const struct handed_block *block);

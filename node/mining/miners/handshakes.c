@@ -190,7 +190,7 @@ struct handshakes *handshakes_new(const struct handshakes_options *options)
 
 void handshakes_free(struct handshakes *handshakes)
 {
-    if (handshakes == NULL)
+    if (handshakes == nullptr)
         return;
     (void)net_lane_free(handshakes->lane, NET_LANE_FOREVER);
     free(handshakes->waiting);
@@ -199,13 +199,13 @@ void handshakes_free(struct handshakes *handshakes)
 
 struct handshakes_view handshakes_view(const struct handshakes *handshakes)
 {
-    if (handshakes == NULL)
-        return (struct handshakes_view){.authority = NULL};
+    if (handshakes == nullptr)
+        return (struct handshakes_view){.authority = nullptr};
     const struct v2_keys *keys = &handshakes->keys;
     return (struct handshakes_view){
         .authority = handshakes->authority,
         .place = keys->place,
-        .certificate = keys->place == V2_AUTHORITY_ON_NODE ? NULL : &keys->certificate,
+        .certificate = keys->place == V2_AUTHORITY_ON_NODE ? nullptr : &keys->certificate,
         .has_refused_keys = handshakes->has_refused_keys,
     };
 }

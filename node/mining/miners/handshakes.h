@@ -48,10 +48,11 @@ void handshakes_refuse_keys(struct handshakes *handshakes);
 struct handshakes_view {
     const char *authority; // the text form of its public key, for the settings of miners
     enum v2_authority place;
-    const struct v2_whole_certificate *certificate; // NULL while the authority key is on the node
+    const struct v2_whole_certificate
+        *certificate; // nullptr while the authority key is on the node
     bool has_refused_keys;
 };
-// Empty for NULL. The pointers are valid until the keys change.
+// Empty for nullptr. The pointers are valid until the keys change.
 struct handshakes_view handshakes_view(const struct handshakes *handshakes);
 
 #endif

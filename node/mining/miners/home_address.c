@@ -21,7 +21,7 @@ static void load(struct home_address *home, struct store *store)
 static bool lacks(const struct net_loop *loop, const struct ip *ip)
 {
     struct net_addresses own = net_interfaces_addresses(loop);
-    bool is_lacking = own.items != NULL;
+    bool is_lacking = own.items != nullptr;
     for (size_t i = 0; is_lacking && i < own.count; i++)
         is_lacking = !ip_equal(&own.items[i], ip);
     free(own.items);

@@ -38,7 +38,7 @@ struct miner_socket {
 static struct miner_socket *find_socket(const struct node_miners *miners, uint64_t session)
 {
     struct miner_socket *recent = miners->recent[session % MINERS_RECENT];
-    if (recent != NULL && recent->session == session)
+    if (recent != nullptr && recent->session == session)
         return recent;
     return map_find_number(miners->sockets, session);
 }
@@ -48,7 +48,7 @@ struct net_connection *miners_connection(const struct node_miners *miners,
 {
     const struct miner_socket *socket =
         find_socket(miners, stratum_session_of(miners->stratum, channel));
-    return socket == NULL ? NULL : socket->connection;
+    return socket == nullptr ? nullptr : socket->connection;
 }
 
 static struct net_pause on_batch_ended(void *context)
@@ -81,7 +81,7 @@ static void on_drained(void *context, struct net_connection *)
 
 static void forget_session(struct miner_socket *socket)
 {
-    socket->miners->recent[socket->session % MINERS_RECENT] = NULL;
+    socket->miners->recent[socket->session % MINERS_RECENT] = nullptr;
     map_remove_number(socket->miners->sockets, socket->session);
     socket->session = 0;
 }
@@ -111,7 +111,7 @@ static void on_first_received(void *context, struct net_connection *connection, 
     net_connection_hand_over(connection, &connection_events, socket);
     const struct node_miners *miners = socket->miners;
     // If this fails, the engine refuses the client with advice.
-    if (v2_detect(data, size) == V2_DETECTED_TLS && miners->tls != NULL &&
+    if (v2_detect(data, size) == V2_DETECTED_TLS && miners->tls != nullptr &&
         miners_tls_begin(miners->tls, miners->certificate, connection, data, size))
         return;
     on_received(context, connection, data, size);
@@ -140,7 +140,7 @@ static bool is_neighbor(struct node_miners *miners, const struct ip *ip)
     struct now now = net_loop_now(miners->core->loop);
     if (mono_is_due(miners->addresses_until, now)) {
         struct net_addresses fresh = net_interfaces_addresses(miners->core->loop);
-        if (fresh.items != NULL) { // the reading fails without a free descriptor
+        if (fresh.items != nullptr) { // the reading fails without a free descriptor
             free(miners->addresses.items);
             miners->addresses = fresh;
         }
@@ -172,7 +172,7 @@ static void add_socket(struct miner_socket *socket)
     map_set_number(socket->miners->sockets, socket->session, socket);
 }
 
-// Returns NULL if the miner is refused. Guests get half of the descriptors, and are read last.
+// Returns nullptr if the miner is refused. Guests get half of the descriptors, and are read last.
 static struct miner_socket *open_socket(struct node_miners *miners,
                                         struct net_connection *connection, bool is_guest)
 {
@@ -188,7 +188,7 @@ static struct miner_socket *open_socket(struct node_miners *miners,
     if (refusal != STRATUM_CONNECTED) {
         log_refused(miners, &peer, refusal);
         net_connection_reset(connection);
-        return NULL;
+        return nullptr;
     }
     struct miner_socket *socket = memory_new(1, sizeof(*socket));
     *socket = (struct miner_socket){.miners = miners, .connection = connection, .session = session};
@@ -199,7 +199,7 @@ static struct miner_socket *open_socket(struct node_miners *miners,
 static void on_accepted(void *context, struct net_connection *connection)
 {
     struct miner_socket *socket = open_socket(context, connection, false);
-    if (socket != NULL)
+    if (socket != nullptr)
         net_connection_begin(connection, &first_events, socket);
 }
 
@@ -225,9 +225,9 @@ void miners_adopt(struct node_miners *miners, struct net_connection *connection,
 {
     static const struct net_connection_events refused_events = {.received = ignore_received,
                                                                 .closed = ignore_closed};
-    net_connection_hand_over(connection, &refused_events, NULL);
+    net_connection_hand_over(connection, &refused_events, nullptr);
     struct miner_socket *socket = open_socket(miners, connection, true);
-    if (socket == NULL)
+    if (socket == nullptr)
         return;
     net_connection_hand_over(connection, &connection_events, socket);
     on_received(socket, connection, data, size);
@@ -260,7 +260,7 @@ static bool listen_on(struct node_miners *miners, const struct config_list *addr
             .log = miners->core->log,
         };
         struct net_listener *listener = net_listener_open(miners->core->loop, &options, error);
-        if (listener == NULL)
+        if (listener == nullptr)
             return config_error_name_key(miners->core->config,
                                          is_proxied ? "stratum-listen-proxied" : "stratum-listen",
                                          error);
@@ -295,7 +295,7 @@ static size_t on_send(void *context, uint64_t session, const void *bytes, size_t
 {
     struct node_miners *miners = context;
     struct miner_socket *socket = find_socket(miners, session);
-    if (socket == NULL)
+    if (socket == nullptr)
         return 0;
     size_t queued = tls_stream_write(socket->connection, bytes, size);
     stopwatch_sent(miners->stopwatch); // a deferred write follows before the tick ends
@@ -305,7 +305,7 @@ static size_t on_send(void *context, uint64_t session, const void *bytes, size_t
 static void on_close(void *context, uint64_t session, enum stratum_close)
 {
     struct miner_socket *socket = find_socket(context, session);
-    if (socket == NULL)
+    if (socket == nullptr)
         return;
     forget_session(socket);
     tls_stream_close(socket->connection);
@@ -354,7 +354,7 @@ static void on_handshake_wanted(void *context, uint64_t session,
     struct node_miners *miners = context;
     struct now now = net_loop_now(miners->core->loop);
     if (!handshakes_add(miners->handshakes, session, hello, now))
-        stratum_handshaken(miners->stratum, session, NULL, NULL, now);
+        stratum_handshaken(miners->stratum, session, nullptr, nullptr, now);
 }
 
 static void on_handshake_answered(void *context, uint64_t session,
@@ -367,13 +367,13 @@ static void on_handshake_answered(void *context, uint64_t session,
 
 static bool is_session_open(void *context, uint64_t session)
 {
-    return find_socket(context, session) != NULL;
+    return find_socket(context, session) != nullptr;
 }
 
 static void on_reading_paused(void *context, uint64_t session, bool is_paused)
 {
     struct miner_socket *socket = find_socket(context, session);
-    if (socket == NULL)
+    if (socket == nullptr)
         return;
     socket->is_paused = is_paused;
     tls_stream_pause(socket->connection, is_paused);
@@ -403,7 +403,7 @@ void miners_pause(struct node_miners *miners, bool is_paused)
 {
     size_t cursor = 0;
     const struct miner_socket *socket;
-    while ((socket = map_next(miners->sockets, &cursor)) != NULL) {
+    while ((socket = map_next(miners->sockets, &cursor)) != nullptr) {
         if (!tls_stream_is(socket->connection) && !socket->is_paused)
             net_connection_pause(socket->connection, is_paused);
     }
@@ -413,7 +413,7 @@ bool miners_pass_on(const struct node_miners *miners, uint64_t session,
                     struct miners_connection *passed)
 {
     const struct miner_socket *socket = find_socket(miners, session);
-    if (socket == NULL || tls_stream_is(socket->connection))
+    if (socket == nullptr || tls_stream_is(socket->connection))
         return false;
     *passed =
         (struct miners_connection){.session = session,
@@ -436,7 +436,7 @@ bool miners_take_over(struct node_miners *miners, const struct miners_connection
         miners->listeners[passed->listener < count ? passed->listener : 0];
     struct net_connection *connection =
         net_listener_adopt(listener, passed->descriptor, &passed->peer);
-    if (connection == NULL) { // the miner has disconnected
+    if (connection == nullptr) { // the miner has disconnected
         stratum_disconnected(miners->stratum, passed->session, net_loop_now(miners->core->loop));
         return true;
     }
@@ -514,12 +514,12 @@ static bool is_old_block(void *context, const struct hash256 *block)
 {
     const struct node_work *work = ((const struct node_miners *)context)->work;
     const struct block_template *own = work->coins[COIN_OWN].sources.own;
-    if (own == NULL || !work->plan.coins[COIN_OWN].may_lend)
+    if (own == nullptr || !work->plan.coins[COIN_OWN].may_lend)
         return false;
     const struct header_chain *headers = sharechain_headers(work->core->sharechain);
     const struct header_node *tip = header_chain_find(headers, &own->prev);
     int64_t height = header_chain_height_of(headers, block);
-    return tip != NULL && height >= 0 && height + 2 <= tip->height &&
+    return tip != nullptr && height >= 0 && height + 2 <= tip->height &&
            header_chain_is_on_branch(headers, tip, height, block) == FOUND_YES;
 }
 
@@ -577,13 +577,13 @@ void miners_init(struct node_miners *miners)
 void miners_set_certificate(struct node_miners *miners, struct tls_identity *certificate)
 {
     struct tls_identity *old = miners->certificate;
-    miners->certificate = certificate == NULL ? NULL : tls_identity_ref(certificate);
+    miners->certificate = certificate == nullptr ? nullptr : tls_identity_ref(certificate);
     tls_identity_unref(old);
 }
 
 static bool restore_bans(struct node_miners *miners, struct error *error)
 {
-    struct ban_list bans = {.items = NULL};
+    struct ban_list bans = {.items = nullptr};
     if (!bans_load(miners->core->store, BANS_MINERS, &bans))
         return error_set(error, "the bans of miners" RECORD_UNREADABLE);
     bans_apply_to_miners(&bans, miners->stratum, net_loop_now(miners->core->loop));
@@ -594,7 +594,7 @@ static bool restore_bans(struct node_miners *miners, struct error *error)
 bool miners_open(struct node_miners *miners, struct error *error)
 {
     miners->tls = miners_tls_new(miners->core->loop, miners->core->log, miners->core->config);
-    if (miners->tls == NULL)
+    if (miners->tls == nullptr)
         return error_set(error, "the system lacks resources for TLS (GnuTLS)");
     if (!open_handshakes(miners, error))
         return false;
@@ -610,7 +610,7 @@ static void close_sockets(struct node_miners *miners)
 {
     size_t cursor = 0;
     struct miner_socket *socket;
-    while ((socket = map_next(miners->sockets, &cursor)) != NULL) {
+    while ((socket = map_next(miners->sockets, &cursor)) != nullptr) {
         forget_session(socket);
         net_connection_reset(socket->connection);
     }

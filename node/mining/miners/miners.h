@@ -43,7 +43,7 @@ struct node_miners {
     struct stratum *stratum;
     struct feeds *feeds; // gives miners the work of other pools
     // State
-    struct devices *devices; // NULL unless configured
+    struct devices *devices; // nullptr unless configured
     struct heat heat;
     struct net_listener *listeners[2 * CONFIG_LIST_MAX];
     size_t listeners_count;
@@ -54,9 +54,9 @@ struct node_miners {
     struct miner_socket *recent[MINERS_RECENT]; // cache of `sockets`, by session id
     struct net_timer *timer;                    // next deadline of the engine
     struct hasher *hasher;
-    struct handshakes *handshakes;    // NULL before miners_open
-    struct miners_tls *tls;           // NULL before miners_open
-    struct tls_identity *certificate; // of http-tls-cert; NULL: none
+    struct handshakes *handshakes;    // nullptr before miners_open
+    struct miners_tls *tls;           // nullptr before miners_open
+    struct tls_identity *certificate; // of http-tls-cert; nullptr: none
     // Borrowed from config, valid as long as the engine
     const char *device_overrides[CONFIG_LIST_MAX];
     struct mono_time refusal_log_again_at; // limits the log line about refused miners
@@ -71,14 +71,14 @@ void miners_close(struct node_miners *miners);
 bool miners_listen(struct node_miners *miners, struct error *error);
 void miners_close_listeners(struct node_miners *miners);
 void miners_set_limits(struct node_miners *miners);
-// New connections with TLS get this certificate. NULL: the one that the node has made.
+// New connections with TLS get this certificate. nullptr: the one that the node has made.
 void miners_set_certificate(struct node_miners *miners, struct tls_identity *certificate);
 // Takes over the open connection of another node's miner. data: the first bytes received from it.
 void miners_adopt(struct node_miners *miners, struct net_connection *connection,
                   const uint8_t *data, size_t size);
 // Called after each turn of the loop, which may have changed the engine's next deadline.
 void miners_deadline(struct node_miners *miners);
-// The connection of a miner; NULL after it has left.
+// The connection of a miner; nullptr after it has left.
 struct net_connection *miners_connection(const struct node_miners *miners,
                                          struct channel_id channel);
 

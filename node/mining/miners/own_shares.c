@@ -92,7 +92,7 @@ static void log_fault(struct node_own_shares *own, const struct buffer *block,
                       const struct stratum_share *found)
 {
     const char *fault = aux_block_fault(block->data, block->size, &found->hash);
-    if (fault != NULL)
+    if (fault != nullptr)
         log_event(own->core->log, LOG_ERROR, "found", "own auxiliary block is invalid",
                   LOG_TEXT("reason", fault),
                   LOG_TEXT("what_to_do", "this is a bug in shoal; please report it with the log"));
@@ -111,7 +111,7 @@ static bool submit_aux_block(struct node_own_shares *own, const struct node_work
         struct hash256 id = header_id(bytes.data);
         struct ledger_block *block =
             ledger_find(own->coins[COIN_AUX].blocks.books->ledger, COIN_AUX, &id);
-        bool is_first = block == NULL || !block_is_found_here(block);
+        bool is_first = block == nullptr || !block_is_found_here(block);
         is_news = is_first || block_is_refused(block);
         bool is_whole = is_news && submit(own, work, COIN_AUX, &bytes);
         if (is_whole)
@@ -187,7 +187,7 @@ static void add_to_chain(struct node_own_shares *own, const struct node_workbase
         .source = SHARECHAIN_OWN,
         .bytes = encoded.data,
         .size = encoded.size,
-        .body = found->is_link ? work->mint->body : NULL,
+        .body = found->is_link ? work->mint->body : nullptr,
         .body_size = work->mint->body_size,
         .share = &share,
         .id = id,

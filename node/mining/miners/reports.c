@@ -13,12 +13,12 @@ static void on_share_checked(void *context, const struct stratum_checked_share *
 {
     struct node_miners *miners = context;
     struct net_connection *connection = miners_connection(miners, checked->channel);
-    if (connection != NULL && checked->verdict == STRATUM_ACCEPTED && !checked->is_guest) {
+    if (connection != nullptr && checked->verdict == STRATUM_ACCEPTED && !checked->is_guest) {
         net_connection_prefer(connection);
         const struct net_address *peer = net_connection_peer(connection);
         miners->home.has_share |= !peer->is_unix && !ip_is_loopback(&peer->ip);
     }
-    for (size_t i = 0; i < COINS_COUNT && checked->is_own && checked->share != NULL; i++)
+    for (size_t i = 0; i < COINS_COUNT && checked->is_own && checked->share != nullptr; i++)
         self_check_offer(miners->coins[i].check, checked->share, checked->is_guest);
     waste_share_checked(miners->waste, checked);
     own_credit_share_checked(miners->credit, checked);
@@ -49,7 +49,7 @@ static void on_session_authorized(void *context, const struct stratum_session_vi
     log_event(miners->core->log, level, "stratum", "miner connected",
               LOG_TEXT("peer", session->address), LOG_TEXT("user", session->user),
               LOG_TEXT("device", session->kind), LOG_TEXT("user_agent", session->user_agent),
-              LOG_BOOL("tls", connection != NULL && tls_stream_is(connection)));
+              LOG_BOOL("tls", connection != nullptr && tls_stream_is(connection)));
 }
 
 static bool is_sent_away(enum stratum_close reason)
@@ -130,7 +130,7 @@ static void see(void *context, const struct stratum_session_line *view)
 {
     const struct visit *visit = context;
     const struct net_connection *connection = miners_connection(visit->miners, view->channel);
-    if (view->payee == NULL || view->peer->is_guest || connection == NULL)
+    if (view->payee == nullptr || view->peer->is_guest || connection == nullptr)
         return;
     struct device_session session = {
         .address = net_connection_peer(connection),
@@ -156,8 +156,8 @@ void miners_configure_devices(struct node_miners *miners)
                                       .next_sessions = next_sessions,
                                       .context = miners,
                                       .heat = &miners->heat};
-    if (miners->core->config->devices == (miners->devices != NULL))
+    if (miners->core->config->devices == (miners->devices != nullptr))
         return;
     devices_free(miners->devices);
-    miners->devices = miners->core->config->devices ? devices_new(&options) : NULL;
+    miners->devices = miners->core->config->devices ? devices_new(&options) : nullptr;
 }

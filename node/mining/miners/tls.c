@@ -24,7 +24,7 @@ struct miners_tls {
     struct log *log;
     struct tls_server *server;
     struct tls_identity *certificate; // made by this node
-    // `certificate` extended to `names`; NULL before the first handshake.
+    // `certificate` extended to `names`; nullptr before the first handshake.
     struct tls_identity *served;
     struct host_names names;
     struct mono_time log_again_at[TLS_REFUSALS_COUNT]; // limits the log lines
@@ -58,7 +58,7 @@ static struct tls_identity *served_identity(struct miners_tls *tls)
     struct host_names names;
     const char *items[NAMES_MAX];
     struct tls_names list = read_names(tls->config, &names, items);
-    if (tls->served == NULL || memcmp(names.items, tls->names.items, sizeof(names.items)) != 0) {
+    if (tls->served == nullptr || memcmp(names.items, tls->names.items, sizeof(names.items)) != 0) {
         tls_identity_unref(tls->served);
         tls->served = tls_self_signed_extend(tls->certificate, &list);
         tls->names = names;
@@ -66,7 +66,7 @@ static struct tls_identity *served_identity(struct miners_tls *tls)
     return tls->served;
 }
 
-// False if there is no file. The certificate stays NULL if the file is not usable.
+// False if there is no file. The certificate stays nullptr if the file is not usable.
 static bool read_certificate(struct miners_tls *tls, const char *path)
 {
     struct error error;
@@ -78,7 +78,7 @@ static bool read_certificate(struct miners_tls *tls, const char *path)
         error_set(&error, "\"%.300s\" is damaged: restore a copy, or delete it", path);
     }
     secret_clear(&pem);
-    if (tls->certificate == NULL && found != PRIVATE_FILE_MISSING)
+    if (tls->certificate == nullptr && found != PRIVATE_FILE_MISSING)
         log_event(tls->log, LOG_WARN, "stratum",
                   "certificate for miners not readable, using another one until the next start",
                   LOG_TEXT("reason", error.text));
@@ -94,7 +94,7 @@ static void make_certificate(struct miners_tls *tls, const char *path, bool is_s
     struct buffer pem = buffer_init(FILE_SIZE_MAX);
     if (tls_self_signed_write(&list, &pem))
         tls->certificate = tls_identity_parse(&pem);
-    if (is_saved && tls->certificate != NULL &&
+    if (is_saved && tls->certificate != nullptr &&
         !private_file_write(path, pem.data, pem.size, &error))
         log_event(tls->log, LOG_WARN, "stratum",
                   "certificate for miners not saved, the next start makes another one",
@@ -122,19 +122,19 @@ static void on_refused(void *context, const struct net_connection *connection,
     struct mono_time now = net_loop_now(tls->loop).mono;
     const char *what_to_do = advice[refusal];
     char peer[NET_ADDRESS_TEXT_SIZE];
-    bool is_loud = what_to_do != NULL && now.ms >= tls->log_again_at[refusal].ms;
+    bool is_loud = what_to_do != nullptr && now.ms >= tls->log_again_at[refusal].ms;
     if (is_loud)
         tls->log_again_at[refusal] = mono_after(now, LOG_AGAIN_MS);
     net_address_to_text(net_connection_peer(connection), peer);
     log_event(tls->log, is_loud ? LOG_WARN : LOG_DEBUG, "stratum", "TLS handshake failed",
               LOG_TEXT("peer", peer), LOG_TEXT("reason", reason),
-              LOG_TEXT("what_to_do", what_to_do == NULL ? "" : what_to_do));
+              LOG_TEXT("what_to_do", what_to_do == nullptr ? "" : what_to_do));
 }
 
 bool miners_tls_begin(struct miners_tls *tls, struct tls_identity *dashboard,
                       struct net_connection *connection, const uint8_t *data, size_t size)
 {
-    return tls_stream_begin(tls->server, dashboard != NULL ? dashboard : served_identity(tls),
+    return tls_stream_begin(tls->server, dashboard != nullptr ? dashboard : served_identity(tls),
                             connection, data, size);
 }
 
@@ -149,17 +149,17 @@ struct miners_tls *miners_tls_new(struct net_loop *loop, struct log *log,
     tls->server = tls_server_new(loop, on_refused, tls);
     snprintf(path, sizeof(path), "%s/%s", config->data, MINERS_TLS_FILE_NAME);
     bool has_file = read_certificate(tls, path);
-    if (tls->certificate == NULL)
+    if (tls->certificate == nullptr)
         make_certificate(tls, path, !has_file);
-    if (tls->certificate != NULL && tls->server != NULL)
+    if (tls->certificate != nullptr && tls->server != nullptr)
         return tls;
     miners_tls_free(tls);
-    return NULL;
+    return nullptr;
 }
 
 void miners_tls_free(struct miners_tls *tls)
 {
-    if (tls == NULL)
+    if (tls == nullptr)
         return;
     tls_server_free(tls->server);
     tls_identity_unref(tls->served);
@@ -172,8 +172,8 @@ void miners_tls_certificate(const struct miners_tls *tls, char out[MINERS_TLS_PE
     static const char last_line[] = "-----END CERTIFICATE-----";
     const char *begin =
         strstr(tls_identity_certificate(tls->certificate), "-----BEGIN CERTIFICATE-----");
-    const char *end = begin == NULL ? NULL : strstr(begin, last_line);
+    const char *end = begin == nullptr ? nullptr : strstr(begin, last_line);
     out[0] = '\0';
-    if (end != NULL)
+    if (end != nullptr)
         snprintf(out, MINERS_TLS_PEM_SIZE, "%.*s%s", (int)(end - begin), begin, last_line);
 }

@@ -15,10 +15,10 @@
 struct config;
 struct miners_tls;
 
-// NULL if TLS is not available. Logs problems with the file of the certificate. Keeps `config`.
+// nullptr if TLS is not available. Logs problems with the file of the certificate. Keeps `config`.
 struct miners_tls *miners_tls_new(struct net_loop *loop, struct log *log,
                                   const struct config *config);
-void miners_tls_free(struct miners_tls *tls); // reset its connections first; accepts NULL
+void miners_tls_free(struct miners_tls *tls); // reset its connections first; accepts nullptr
 // Copies the certificate that this node made, as PEM without its key.
 void miners_tls_certificate(const struct miners_tls *tls, char out[MINERS_TLS_PEM_SIZE]);
 // Adds TLS to a connection (tls_stream.h) that begins with these bytes of a TLS client, with the

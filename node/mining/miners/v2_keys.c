@@ -202,7 +202,7 @@ bool v2_keys_are_usable(const char *data)
 {
     struct v2_keys keys;
     struct error ignored;
-    bool is_usable = v2_keys_read(data, NULL, &keys, &ignored) != PRIVATE_FILE_FAILED;
+    bool is_usable = v2_keys_read(data, nullptr, &keys, &ignored) != PRIVATE_FILE_FAILED;
     sodium_memzero(&keys, sizeof(keys));
     return is_usable;
 }
@@ -230,7 +230,7 @@ bool v2_keys_request(const char *data, const struct env *env, struct curve_x *se
     uint8_t secret[CURVE_SECRET_SIZE];
     bool has_key =
         has_file(data, server_file.name)
-            ? read_secret(data, &server_file, NULL, secret, error)
+            ? read_secret(data, &server_file, nullptr, secret, error)
             : v2_keys_create_secret(path_of(data, server_file.name).text, env, secret, error);
     if (has_key)
         *server = public_of(secret);
@@ -244,7 +244,7 @@ bool v2_keys_find_authority(const char *data, struct curve_x *authority)
     struct error ignored;
     bool is_found = v2_keys_read_certificate(path_of(data, V2_CERTIFICATE_FILE_NAME).text,
                                              &keys.certificate, &ignored) ||
-                    read_authority(data, NULL, &keys, &ignored);
+                    read_authority(data, nullptr, &keys, &ignored);
     *authority = keys.certificate.authority;
     sodium_memzero(&keys, sizeof(keys));
     return is_found;
@@ -255,7 +255,7 @@ bool v2_keys_install(const char *data, const struct v2_whole_certificate *certif
 {
     char text[V2_CERTIFICATE_TEXT_SIZE];
     struct v2_keys keys = {.certificate = *certificate};
-    bool is_own = read_server_key(data, NULL, &keys, error);
+    bool is_own = read_server_key(data, nullptr, &keys, error);
     sodium_memzero(&keys, sizeof(keys));
     v2_certificate_text_write(certificate, text);
     return is_own && v2_keys_check_time(&certificate->sent, now, error) &&

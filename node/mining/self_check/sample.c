@@ -16,7 +16,7 @@ struct self_check_sample *self_check_sample_new(const struct stratum_share *shar
                                          .prefix = *prefix};
     mint_hold(base->mint);
     block_template_hold(base->block_template);
-    if (base->aux_template != NULL)
+    if (base->aux_template != nullptr)
         block_template_hold(base->aux_template);
     struct buffer *bytes = &sample->base.prefix;
     *bytes = buffer_init((size_t)prefix->head_size + prefix->remainder_size);
@@ -65,8 +65,8 @@ static void write_header(struct stratum_share *share)
 struct self_check_sample *self_check_sample_new_fresh(struct node_work *work, enum coin coin)
 {
     struct node_workbase *base = work_draft(work, coin);
-    if (base == NULL)
-        return NULL;
+    if (base == nullptr)
+        return nullptr;
     // This script is valid on every chain. It is never paid, as the block has no proof of work.
     const struct script script = script_p2pkh((const uint8_t[20]){});
     const struct payee payee = jobs_payee(base, &(struct payee){script, script});
@@ -77,7 +77,7 @@ struct self_check_sample *self_check_sample_new_fresh(struct node_work *work, en
     struct coinbase_prefix prefix;
     struct stratum_share share = {
         .user = "", .owner = base, .payee = &payee, .commitment = &commitment, .prefix = &prefix};
-    struct self_check_sample *sample = NULL;
+    struct self_check_sample *sample = nullptr;
     struct buffer own = BUFFER_ON_STACK(STRATUM_OWN_PREFIX_MAX);
     if (jobs_commitment(work, &request, &commitment, &own)) {
         choose_prefix(base, &own, &prefix);
@@ -85,13 +85,13 @@ struct self_check_sample *self_check_sample_new_fresh(struct node_work *work, en
         sample = self_check_sample_new(&share);
         sample->is_fresh = true;
     }
-    work_released(NULL, base);
+    work_released(nullptr, base);
     return sample;
 }
 
 void self_check_sample_free(struct self_check_sample *sample)
 {
-    if (sample == NULL)
+    if (sample == nullptr)
         return;
     work_clear_base(&sample->base);
     free(sample);

@@ -19,7 +19,7 @@ struct self_check_sample {
 // Copies a share of the node's own work.
 struct self_check_sample *self_check_sample_new(const struct stratum_share *share);
 // Makes a job on the newest templates that has a block of this coin. Nothing in it comes from a
-// miner, except for the pool's payout list. NULL if no work can be made now.
+// miner, except for the pool's payout list. nullptr if no work can be made now.
 struct self_check_sample *self_check_sample_new_fresh(struct node_work *work, enum coin coin);
 void self_check_sample_free(struct self_check_sample *sample);
 

@@ -41,7 +41,7 @@ struct self_check_attempt {
     struct self_check_sample *sample;
     struct proposal *proposal;
     size_t payouts_count;
-    const char *fault; // that the node has found itself; NULL: none
+    const char *fault; // that the node has found itself; nullptr: none
 };
 
 struct self_check {
@@ -113,7 +113,7 @@ static bool is_current(const struct self_check *check, const struct stratum_shar
     const struct block_template *own = template_of(check, share);
     const struct block_template *newest = newest_template(check, check->daemons->coin);
     const char *daemon = proposal_daemon(check->daemons->backend);
-    return own != NULL && newest != NULL && !own->is_provisional &&
+    return own != nullptr && newest != nullptr && !own->is_provisional &&
            hash_equal(&own->prev, &newest->prev) && daemon[0] != '\0' &&
            strcmp(base->daemons[check->daemons->coin], daemon) == 0;
 }
@@ -378,7 +378,7 @@ static void build(void *data, struct net_call *)
     // Dogecoin Core skips the AuxPoW of a proposal. A hash of zero meets every target.
     if (is_aux_block)
         attempt->fault = aux_block_fault(block.data, block.size, &(struct hash256){});
-    if (attempt->fault == NULL)
+    if (attempt->fault == nullptr)
         proposal_write(attempt->proposal, block.data, block.size);
     struct coinbase_output *outputs = memory_new(COINBASE_OUTPUTS_MAX, sizeof(*outputs));
     attempt->payouts_count =
@@ -399,7 +399,7 @@ static void begin_building(struct self_check *check)
 {
     const struct net_task task = {
         .run = build, .done = on_built, .context = check, .data = &check->attempt};
-    if (check->attempt.proposal == NULL)
+    if (check->attempt.proposal == nullptr)
         check->attempt.proposal = proposal_new(check->daemons->backend);
     if (net_lane_submit(check->lane, &task))
         check->step = STEP_BUILDING;
@@ -410,7 +410,7 @@ static void watch_tips(struct self_check *check, struct now now)
 {
     for (enum coin coin = COIN_OWN; coin <= check->daemons->coin; coin++) {
         const struct block_template *newest = newest_template(check, coin);
-        if (newest == NULL || hash_equal(&newest->prev, &check->tips[coin]))
+        if (newest == nullptr || hash_equal(&newest->prev, &check->tips[coin]))
             continue;
         check->tips[coin] = newest->prev;
         check->quiet_until = mono_after(now.mono, QUIET_MS);
@@ -423,7 +423,7 @@ static void watch_tips(struct self_check *check, struct now now)
 static void watch_daemon(struct self_check *check, struct now now)
 {
     const char *daemon = proposal_daemon(check->daemons->backend);
-    bool has_served = check->work->mint != NULL;
+    bool has_served = check->work->mint != nullptr;
     if (!has_served || daemon[0] == '\0' || strcmp(daemon, check->daemon) == 0)
         return;
     snprintf(check->daemon, sizeof(check->daemon), "%s", daemon);
@@ -462,7 +462,7 @@ static void drop_if_overtaken(struct self_check *check, struct now now)
     if (is_current(check, &check->attempt.sample->share) &&
         (check->step != STEP_ASKING || !proposal_is_in_the_way(check->daemons->backend)))
         return;
-    if (check->daemons->backend != NULL)
+    if (check->daemons->backend != nullptr)
         check->fresh_at = mono_min(check->fresh_at, mono_after(now.mono, PATIENCE_MS));
     pause_if_slow(check, now);
     end_attempt(check);
@@ -473,14 +473,14 @@ static void take_step(struct self_check *check, struct now now)
     struct self_check_attempt *attempt = &check->attempt;
     if (check->step == STEP_IDLE && mono_is_due(check->fresh_at, now) && is_quiet(check, now)) {
         attempt->sample = self_check_sample_new_fresh(check->work, attempt->coin);
-        if (attempt->sample != NULL)
+        if (attempt->sample != nullptr)
             check->step = STEP_WAITING;
         else
             check->quiet_until = mono_after(now.mono, POLL_MS);
     }
     if (check->step == STEP_WAITING && is_quiet(check, now))
         begin_building(check);
-    if (check->step == STEP_BUILT && attempt->fault != NULL)
+    if (check->step == STEP_BUILT && attempt->fault != nullptr)
         conclude(check, PROPOSAL_REFUSED, attempt->fault, now);
     if (check->step == STEP_BUILT && is_quiet(check, now)) {
         proposal_send(attempt->proposal, check->daemons->backend);
@@ -544,7 +544,7 @@ struct self_check *self_check_new(struct node_work *work, struct node_daemons *d
         .attempt = {.coin = daemons->coin},
         .lane = net_lane_new(
             &(struct net_lane_options){.loop = loop, .load_max = 1, .is_low_priority = true}),
-        .timer = net_timer_new(loop, NULL, NULL),
+        .timer = net_timer_new(loop, nullptr, nullptr),
         .fresh_at = MONO_NEVER,
         .refusal_until = now,
         .calm_until = now,
@@ -554,7 +554,7 @@ struct self_check *self_check_new(struct node_work *work, struct node_daemons *d
 
 void self_check_free(struct self_check *check)
 {
-    if (check == NULL)
+    if (check == nullptr)
         return;
     (void)net_lane_free(check->lane, NET_LANE_FOREVER);
     end_attempt(check);

@@ -75,7 +75,7 @@ bool bans_load(struct store *store, enum bans_kind kind, struct ban_list *list)
 void ban_list_clear(struct ban_list *list)
 {
     free(list->items);
-    *list = (struct ban_list){.items = NULL};
+    *list = (struct ban_list){.items = nullptr};
 }
 
 static int64_t left_ms(const struct stored_ban *ban, struct wall_time time)
@@ -103,7 +103,7 @@ void bans_apply_to_miners(const struct ban_list *list, struct stratum *stratum, 
 
 static bool remove_ended(struct store *store, enum bans_kind kind, struct wall_time time)
 {
-    struct ban_list list = {.items = NULL};
+    struct ban_list list = {.items = nullptr};
     if (!bans_load(store, kind, &list))
         return false;
     for (size_t i = 0; i < list.count; i++) {

@@ -12,7 +12,7 @@
 
 void swarm_share_became_valid(struct swarm *swarm, const struct new_share *share)
 {
-    if (swarm->port == NULL)
+    if (swarm->port == nullptr)
         return;
     struct now now = net_loop_now(swarm->core->loop);
     swarm->has_own_share |= share->is_own;
@@ -22,7 +22,7 @@ void swarm_share_became_valid(struct swarm *swarm, const struct new_share *share
         swarm->own[ring_push(&swarm->own_ring, SWARM_OWN_MAX)] = share->id;
         swarm->proof_due.ms = now.mono.ms + PROOF_EVERY_MS;
     }
-    if (swarm->network != NULL)
+    if (swarm->network != nullptr)
         network_share_became_valid(swarm->network, share);
 }
 
@@ -33,30 +33,30 @@ bool swarm_wants_proof(const struct swarm *swarm)
 
 void swarm_tip_changed(struct swarm *swarm)
 {
-    if (swarm->port == NULL)
+    if (swarm->port == nullptr)
         return;
     swarm->has_tip_moved = true;
-    if (swarm->network != NULL)
+    if (swarm->network != nullptr)
         network_chain_moved(swarm->network);
 }
 
 void swarm_daemon_tip(struct swarm *swarm, const struct hash256 *id)
 {
-    if (swarm->port != NULL)
+    if (swarm->port != nullptr)
         chain_port_set_daemon_tip(swarm->port, id);
 }
 
 void swarm_store_woken(struct swarm *swarm)
 {
-    if (swarm->port != NULL)
+    if (swarm->port != nullptr)
         chain_port_disk_answered(swarm->port);
-    if (swarm->network != NULL)
+    if (swarm->network != nullptr)
         network_disk_answered(swarm->network, net_loop_now(swarm->core->loop));
 }
 
 void swarm_aux_tip(struct swarm *swarm, const struct hash256 *id, uint32_t bits)
 {
-    if (swarm->port != NULL)
+    if (swarm->port != nullptr)
         chain_port_add_aux_tip(swarm->port, id, bits);
 }
 
@@ -69,9 +69,10 @@ static void measure_relay(struct swarm *swarm)
         return;
     swarm->has_own_share = false;
     for (size_t i = 0; i < SWARM_PEERS_MAX; i++) {
-        struct swarm_stream *stream =
-            swarm->peers[i].number == 0 ? NULL : swarm_stream_find(swarm, swarm->peers[i].number);
-        if (stream != NULL)
+        struct swarm_stream *stream = swarm->peers[i].number == 0
+                                          ? nullptr
+                                          : swarm_stream_find(swarm, swarm->peers[i].number);
+        if (stream != nullptr)
             owed[count++] = &stream->shares_owed;
     }
     stopwatch_share_relayed(swarm->stopwatch, owed, count);
@@ -82,7 +83,7 @@ void swarm_block_found(struct swarm *swarm, const struct hash256 *id,
 {
     struct share decoded;
     struct hash256 pow;
-    if (swarm->network == NULL ||
+    if (swarm->network == nullptr ||
         sharechain_block_share(swarm->core->sharechain, id, &decoded, &pow) != FOUND_YES)
         return;
     struct buffer share = BUFFER_ON_STACK(SHARE_SIZE_MAX);
@@ -159,7 +160,7 @@ static void follow_waiting(struct swarm *swarm)
 
 void swarm_flush(struct swarm *swarm)
 {
-    if (swarm->network == NULL)
+    if (swarm->network == nullptr)
         return;
     measure_relay(swarm);
     network_flush(swarm->network, net_loop_now(swarm->core->loop));

@@ -91,7 +91,7 @@ void swarm_set_first_node(struct swarm *swarm, bool is_on)
         return;
     log_plain(swarm->core->log, LOG_INFO, "network",
               was_on ? "first-node has ended" : "first-node is on until the next sync");
-    if (swarm->network != NULL)
+    if (swarm->network != nullptr)
         network_set_first_node(swarm->network, !was_on);
     swarm->events.changed(swarm->events.context);
 }

@@ -69,13 +69,13 @@ static void on_saved(void *context, void *data)
 {
     const struct swarm *swarm = context;
     struct identity_save *saving = data;
-    if (saving == NULL)
+    if (saving == nullptr)
         log_not_saved(swarm, "the node stopped before the file was written");
     else if (!saving->is_done)
         log_not_saved(swarm, saving->error.text);
     else
         log_plain(swarm->core->log, LOG_INFO, "network", "node identity created");
-    if (saving != NULL)
+    if (saving != nullptr)
         saving_free(saving);
 }
 
@@ -184,7 +184,7 @@ bool swarm_identity_open(struct swarm *swarm, struct error *error)
 
 void swarm_identity_close(struct swarm *swarm)
 {
-    if (swarm->identity_lane != NULL && swarm->has_identity) { // it may not be saved yet
+    if (swarm->identity_lane != nullptr && swarm->has_identity) { // it may not be saved yet
         (void)net_lane_wait(swarm->identity_lane, LAST_WAIT_MS);
         net_lane_settle(swarm->identity_lane);
     }

@@ -7,20 +7,20 @@
 void swarm_trust(struct swarm *swarm, const struct loan_trust *trust)
 {
     swarm->trust = *trust;
-    if (swarm->network != NULL)
+    if (swarm->network != nullptr)
         network_trust(swarm->network, trust);
 }
 
 void swarm_borrow(struct swarm *swarm, enum coin coin, bool is_wanted)
 {
     swarm->borrows[coin] = is_wanted;
-    if (swarm->network != NULL)
+    if (swarm->network != nullptr)
         network_borrow(swarm->network, coin, is_wanted);
 }
 
 void swarm_poll_headers(struct swarm *swarm, struct now now)
 {
-    if (swarm->network == NULL || !mono_is_due(swarm->poll_headers_at, now))
+    if (swarm->network == nullptr || !mono_is_due(swarm->poll_headers_at, now))
         return;
     swarm->poll_headers_at = mono_after(now.mono, POLL_MS);
     network_poll_headers(swarm->network);
@@ -42,7 +42,7 @@ static void keep_block(struct swarm *swarm, const struct loan_block *block)
 
 void swarm_hand_over(struct swarm *swarm, const struct loan_block *block)
 {
-    if (swarm->network == NULL) {
+    if (swarm->network == nullptr) {
         keep_block(swarm, block);
         return;
     }
@@ -60,7 +60,7 @@ bool swarm_offer_block(struct swarm *swarm, struct bytes_view block, bool is_sol
     enum found stored =
         is_solo ? FOUND_NO
                 : sharechain_block_share(swarm->core->sharechain, &offer.id, &share, &pow);
-    if (swarm->network == NULL || stored == FOUND_LATER)
+    if (swarm->network == nullptr || stored == FOUND_LATER)
         return false;
     struct buffer encoded = BUFFER_ON_STACK(SHARE_SIZE_MAX);
     if (stored == FOUND_YES)
@@ -72,35 +72,35 @@ bool swarm_offer_block(struct swarm *swarm, struct bytes_view block, bool is_sol
 
 void swarm_withdraw_block(struct swarm *swarm, const struct hash256 *id)
 {
-    if (swarm->network != NULL)
+    if (swarm->network != nullptr)
         network_withdraw_block(swarm->network, id);
 }
 
 void swarm_leave_lender(struct swarm *swarm, enum coin coin, const struct node_id *id)
 {
-    if (swarm->network != NULL)
+    if (swarm->network != nullptr)
         network_leave_lender(swarm->network, coin, id);
 }
 
 void swarm_lend(struct swarm *swarm, enum coin coin, const struct bytes_view *bytes)
 {
-    if (swarm->network != NULL) {
+    if (swarm->network != nullptr) {
         network_lend(swarm->network, coin, bytes);
         return;
     }
     shared_bytes_release(swarm->to_lend[coin]);
-    swarm->to_lend[coin] = bytes == NULL ? NULL : shared_bytes_new(bytes->data, bytes->size);
+    swarm->to_lend[coin] = bytes == nullptr ? nullptr : shared_bytes_new(bytes->data, bytes->size);
 }
 
 void swarm_send_receipts(struct swarm *swarm, struct now now)
 {
-    if (swarm->network != NULL)
+    if (swarm->network != nullptr)
         network_send_receipts(swarm->network, now);
 }
 
 struct loan_stats swarm_loans(const struct swarm *swarm, enum coin coin)
 {
-    if (swarm->network == NULL)
+    if (swarm->network == nullptr)
         return (struct loan_stats){};
     return network_loans(swarm->network, coin, net_loop_now(swarm->core->loop));
 }
@@ -111,7 +111,7 @@ void swarm_loans_begin(struct swarm *swarm)
     for (enum coin coin = 0; coin < COINS_COUNT; coin++) {
         const struct shared_bytes *bytes = swarm->to_lend[coin];
         network_borrow(swarm->network, coin, swarm->borrows[coin]);
-        if (bytes != NULL)
+        if (bytes != nullptr)
             network_lend(swarm->network, coin, &(struct bytes_view){bytes->data, bytes->size});
     }
     for (size_t i = 0; i < swarm->early_blocks_count; i++)

@@ -5,7 +5,7 @@
 
 enum router_state swarm_router_state(const struct swarm *swarm)
 {
-    if (swarm->router != ROUTER_UNCONFIRMED || swarm->network == NULL)
+    if (swarm->router != ROUTER_UNCONFIRMED || swarm->network == nullptr)
         return swarm->router;
     struct network_stats stats = network_stats(swarm->network);
     enum network_reach reach = network_reach(swarm->network);
@@ -46,7 +46,7 @@ void swarm_router_text(const struct swarm *swarm, char out[SWARM_ROUTER_SIZE])
 
 static bool is_reached(const struct swarm *swarm)
 {
-    return swarm->network != NULL && network_reach(swarm->network) == NETWORK_REACHED;
+    return swarm->network != nullptr && network_reach(swarm->network) == NETWORK_REACHED;
 }
 
 bool swarm_could_forwarding_help(const struct swarm *swarm)
@@ -114,7 +114,7 @@ static void set_router(struct swarm *swarm, enum router_state state, struct endp
 {
     swarm->router = state;
     swarm->mapped = mapped;
-    if (swarm->network != NULL)
+    if (swarm->network != nullptr)
         network_set_mapping(swarm->network, &mapped, net_loop_now(swarm->core->loop));
 }
 

@@ -97,7 +97,7 @@ static void on_resolved(void *context, const struct net_address *addresses, size
     struct swarm_bootstrap *host = context;
     struct swarm *swarm = host->swarm;
     size_t added = 0;
-    host->resolve = NULL;
+    host->resolve = nullptr;
     for (size_t i = 0; i < count; i++) {
         struct endpoint endpoint = swarm_endpoint(&addresses[i]);
         if (!is_acceptable(swarm, &endpoint))
@@ -116,11 +116,11 @@ void swarm_bootstrap_wanted(void *context, struct now)
     struct swarm *swarm = context;
     for (size_t i = 0; i < swarm->bootstrap_count && swarm->udp_ipv4_count > 0; i++) {
         struct swarm_bootstrap *host = &swarm->bootstrap[i];
-        if (host->resolve != NULL)
+        if (host->resolve != nullptr)
             continue;
         host->resolve =
             net_resolve_begin(swarm->core->loop, host->name, host->port, on_resolved, host);
-        if (host->resolve == NULL)
+        if (host->resolve == nullptr)
             note_failure(host, host_port_is_onion(host->name) ? PROXY_ONION_BOOTSTRAP
                                                               : "not a valid host name");
     }
@@ -183,7 +183,7 @@ struct swarm_problem swarm_rendezvous_problem(const struct swarm *swarm)
                                       .advice = swarm_port_advice(swarm),
                                       .cause = SWARM_CAUSE_CLOSED_PORT};
     }
-    return (struct swarm_problem){.text = NULL};
+    return (struct swarm_problem){.text = nullptr};
 }
 
 const char *swarm_rendezvous_text(enum rendezvous_state state)

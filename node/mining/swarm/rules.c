@@ -59,7 +59,7 @@ static bool has_current_rules(const struct swarm *swarm)
         return true;
     if (swarm->warned_level != 0 && swarm->warned_level <= header_level(best).number)
         return false;
-    return swarm->network != NULL &&
+    return swarm->network != nullptr &&
            network_has_current_rules(swarm->network, net_loop_now(swarm->core->loop));
 }
 

@@ -65,7 +65,7 @@ static enum seed_state state_of(const struct swarm_seed *seed)
     bool has_other_key = false, is_awaited = false, refuses = false;
     if (is_own(seed))
         return SEED_OWN;
-    for (size_t i = 0; i < seed->endpoints_count && swarm->network != NULL; i++) {
+    for (size_t i = 0; i < seed->endpoints_count && swarm->network != nullptr; i++) {
         const struct network_seed address = address_at(seed, i);
         enum network_seed_state state = network_seed_state(swarm->network, &address, now);
         if (state == NETWORK_SEED_ANSWERS || state == NETWORK_SEED_NO_TCP)
@@ -76,7 +76,7 @@ static enum seed_state state_of(const struct swarm_seed *seed)
     }
     if (has_other_key)
         return SEED_OTHER_KEY;
-    if (seed->failure != NULL)
+    if (seed->failure != nullptr)
         return SEED_UNRESOLVED;
     bool has_waited = mono_is_due(mono_after(seed->queried_since, ANSWER_WAIT_MS), now);
     if (is_awaited || !has_waited || mono_is_due(seed->queried_until, now))
@@ -122,7 +122,7 @@ static void check(struct swarm_seed *seed)
 
 static void add_address(struct swarm *swarm, const struct network_seed *address)
 {
-    if (swarm->network != NULL)
+    if (swarm->network != nullptr)
         network_add_seed(swarm->network, address, net_loop_now(swarm->core->loop));
     if (swarm->resolved_count == SWARM_SEEDS_MAX)
         return;
@@ -138,7 +138,7 @@ static void use_addresses(struct swarm_seed *seed, const struct net_address *add
                           size_t count)
 {
     struct swarm *swarm = seed->swarm;
-    seed->failure = NULL;
+    seed->failure = nullptr;
     if (is_own(seed))
         return;
     seed->endpoints_count = count;
@@ -147,14 +147,14 @@ static void use_addresses(struct swarm_seed *seed, const struct net_address *add
         const struct network_seed address = address_at(seed, i);
         add_address(swarm, &address);
     }
-    if (swarm->network != NULL && !swarm_has_peers(swarm))
+    if (swarm->network != nullptr && !swarm_has_peers(swarm))
         check(seed);
 }
 
 // Logs each reason only once, as lookups are repeated.
 static void log_failure(struct swarm_seed *seed, const char *reason)
 {
-    if (seed->failure != NULL && strcmp(seed->failure, reason) == 0)
+    if (seed->failure != nullptr && strcmp(seed->failure, reason) == 0)
         return;
     seed->failure = reason;
     log_event(seed->swarm->core->log, LOG_WARN, "network", "seed host name not resolved",
@@ -166,7 +166,7 @@ static void on_resolved(void *context, const struct net_address *addresses, size
 {
     struct swarm_seed *seed = context;
     struct swarm *swarm = seed->swarm;
-    seed->resolve = NULL;
+    seed->resolve = nullptr;
     if (count == 0)
         log_failure(seed, reason);
     else
@@ -181,7 +181,7 @@ const char *swarm_name_of(const struct swarm *swarm, const struct ip *address)
         if (ip_equal(&swarm->names[i].stand_in, address))
             return swarm->names[i].host;
     }
-    return NULL;
+    return nullptr;
 }
 
 void swarm_endpoint_text(const struct swarm *swarm, const struct endpoint *endpoint,
@@ -189,7 +189,7 @@ void swarm_endpoint_text(const struct swarm *swarm, const struct endpoint *endpo
 {
     const int room = ENDPOINT_TEXT_SIZE - (int)sizeof("...:65535");
     const char *name = swarm_name_of(swarm, &endpoint->address);
-    if (name == NULL)
+    if (name == nullptr)
         endpoint_to_text(endpoint, out);
     else
         snprintf(out, ENDPOINT_TEXT_SIZE, "%.*s%s:%u", room, name,
@@ -202,10 +202,10 @@ static void use_stand_in(struct swarm_seed *seed)
     struct swarm *swarm = seed->swarm;
     const char *host = seed->name.host;
     uint8_t bytes[16];
-    crypto_generichash(bytes, sizeof(bytes), (const uint8_t *)host, strlen(host), NULL, 0);
+    crypto_generichash(bytes, sizeof(bytes), (const uint8_t *)host, strlen(host), nullptr, 0);
     bytes[0] = 0xfd;
     const struct net_address address = {.ip = ip_v6(bytes), .port = seed->name.port};
-    if (swarm_name_of(swarm, &address.ip) == NULL) {
+    if (swarm_name_of(swarm, &address.ip) == nullptr) {
         if (swarm->names_count == SWARM_SEEDS_MAX) {
             log_failure(seed, "too many seeds since the start: restart the node");
             return;
@@ -225,7 +225,7 @@ void swarm_seeds_resolve(struct swarm *swarm)
     for (size_t i = 0; i < swarm->seeds_count; i++) {
         struct swarm_seed *seed = &swarm->seeds[i];
         struct ip literal;
-        if (seed->resolve != NULL)
+        if (seed->resolve != nullptr)
             continue;
         if (swarm->is_proxied && !ip_parse(seed->name.host, &literal)) {
             use_stand_in(seed);
@@ -233,10 +233,10 @@ void swarm_seeds_resolve(struct swarm *swarm)
         }
         seed->resolve = net_resolve_begin(swarm->core->loop, seed->name.host, seed->name.port,
                                           on_resolved, seed);
-        if (seed->resolve == NULL)
+        if (seed->resolve == nullptr)
             log_failure(seed, host_port_is_onion(seed->name.host) ? PROXY_ONION
                                                                   : "not a valid host name");
-        swarm->seeds_pending += seed->resolve != NULL ? 1 : 0;
+        swarm->seeds_pending += seed->resolve != nullptr ? 1 : 0;
     }
 }
 
@@ -244,7 +244,7 @@ void swarm_seeds_clear(struct swarm *swarm)
 {
     for (size_t i = 0; i < swarm->seeds_count; i++) {
         net_resolve_cancel(swarm->seeds[i].resolve);
-        swarm->seeds[i].resolve = NULL;
+        swarm->seeds[i].resolve = nullptr;
     }
 }
 
@@ -258,7 +258,7 @@ struct endpoint swarm_own_endpoint(struct swarm *swarm)
     struct endpoint own = swarm->public_ipv4;
     if (!has_host(&own))
         own = swarm->public_ipv6;
-    if (!has_host(&own) && swarm->network != NULL) {
+    if (!has_host(&own) && swarm->network != nullptr) {
         struct network_stats stats = network_stats(swarm->network);
         own = has_host(&stats.own_ipv4) ? stats.own_ipv4 : stats.own_ipv6;
     }

@@ -61,8 +61,8 @@ struct swarm_seed {
     size_t endpoints_count;
     struct mono_time queried_since, queried_until; // the latest series of queries
     enum seed_state logged;
-    struct net_resolve *resolve; // lookup in progress, or NULL
-    const char *failure;         // error of the last lookup, or NULL
+    struct net_resolve *resolve; // lookup in progress, or nullptr
+    const char *failure;         // error of the last lookup, or nullptr
 };
 
 // A seed's host name behind a proxy, and the address that stands for it in the engine.
@@ -76,7 +76,7 @@ struct swarm_bootstrap {
     struct swarm *swarm;
     char name[CONFIG_HOST_SIZE];
     uint16_t port;
-    struct net_resolve *resolve; // lookup in progress, or NULL
+    struct net_resolve *resolve; // lookup in progress, or nullptr
     bool has_failed;             // the last lookup has failed
 };
 
@@ -115,11 +115,11 @@ struct swarm {
     struct swarm_contact contact;
     struct identity identity;
     bool has_identity;
-    struct net_lane *identity_lane; // searches and saves a new identity; else NULL
-    struct network *network;        // NULL until it has started
+    struct net_lane *identity_lane; // searches and saves a new identity; else nullptr
+    struct network *network;        // nullptr until it has started
     struct network_chain chain;
-    struct chain_port *port;       // NULL until the swarm is open
-    struct hasher *hasher;         // for the port; NULL if the proof of work is fast
+    struct chain_port *port;       // nullptr until the swarm is open
+    struct hasher *hasher;         // for the port; nullptr if the proof of work is fast
     struct net_timer *timer;       // deadline of the engine
     struct net_timer *seeds_timer; // next lookup of host names
     bool is_proxied;
@@ -193,7 +193,7 @@ struct swarm {
     struct mono_time poll_headers_at;
     struct loan_trust trust;
     bool borrows[COINS_COUNT];
-    struct shared_bytes *to_lend[COINS_COUNT]; // NULL: no template
+    struct shared_bytes *to_lend[COINS_COUNT]; // nullptr: no template
     struct swarm_early_block early_blocks[SWARM_EARLY_BLOCKS_MAX];
     size_t early_blocks_count;
 };
@@ -213,7 +213,7 @@ bool swarm_seeds_init(struct swarm *swarm, struct error *error);
 // Must not be called from a callback of the engine.
 void swarm_seeds_resolve(struct swarm *swarm);
 void swarm_seeds_clear(struct swarm *swarm);
-// The host name for which this address stands, or NULL.
+// The host name for which this address stands, or nullptr.
 const char *swarm_name_of(const struct swarm *swarm, const struct ip *address);
 // The highest state of all seeds, and in *seed a seed that has it. SEED_UNKNOWN without seeds.
 enum seed_state swarm_seeds_state(const struct swarm *swarm, const struct swarm_seed **seed);

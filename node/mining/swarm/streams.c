@@ -29,7 +29,7 @@ bool swarm_parse_endpoint(const char *text, uint16_t default_port, struct endpoi
     struct ip ip;
     uint64_t port = default_port;
     const char *bracket = strchr(text, ']');
-    const char *end = bracket != NULL ? bracket + 1 : text + strcspn(text, ":");
+    const char *end = bracket != nullptr ? bracket + 1 : text + strcspn(text, ":");
     *endpoint = (struct endpoint){.port = 0};
     if (!ip_parse_host(text, (size_t)(end - text), &ip) ||
         (*end != '\0' &&
@@ -144,7 +144,7 @@ static void on_accepted(void *context, struct net_connection *connection)
     struct swarm *swarm = context;
     struct endpoint from = swarm_endpoint(net_connection_peer(connection));
     uint32_t number = 0;
-    if (swarm->network != NULL && !swarm->is_stopping)
+    if (swarm->network != nullptr && !swarm->is_stopping)
         number = network_accepted(swarm->network, &from, net_loop_now(swarm->core->loop));
     if (number == 0) {
         net_connection_reset(connection);
@@ -160,7 +160,8 @@ bool swarm_find_server(struct swarm *swarm, char host[SWARM_HOST_SIZE], uint16_t
 {
     struct endpoint endpoint;
     struct now now = net_loop_now(swarm->core->loop);
-    if (swarm->network == NULL || !peers_find_server(network_peers(swarm->network), now, &endpoint))
+    if (swarm->network == nullptr ||
+        !peers_find_server(network_peers(swarm->network), now, &endpoint))
         return false;
     ip_to_text(&endpoint.address, host);
     *port = endpoint.port;
@@ -174,7 +175,7 @@ static const struct net_listener *find_listener(const struct swarm *swarm, enum 
         if (net_listener_family(swarm->listeners[i]) == family)
             return swarm->listeners[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 static void on_connect(void *context, uint32_t number, const struct endpoint *to,
@@ -184,7 +185,7 @@ static void on_connect(void *context, uint32_t number, const struct endpoint *to
     char host[IP_TEXT_SIZE];
     const char *name = swarm_name_of(swarm, &to->address);
     ip_to_text(&to->address, host);
-    struct net_connect_options options = {.host = name != NULL ? name : host,
+    struct net_connect_options options = {.host = name != nullptr ? name : host,
                                           .port = to->port,
                                           .timeout_ms = swarm->is_proxied ? PROXY_TIMEOUT_MS
                                                                           : DIAL_TIMEOUT_MS,
@@ -200,7 +201,7 @@ static void on_connect(void *context, uint32_t number, const struct endpoint *to
 static size_t on_write(void *context, uint32_t number, const uint8_t *data, size_t size)
 {
     struct swarm_stream *stream = swarm_stream_find(context, number);
-    if (stream == NULL)
+    if (stream == nullptr)
         return 0;
     size_t queued = net_connection_write(stream->connection, data, size);
     stopwatch_stream_written(stream->swarm->stopwatch, &stream->shares_owed);
@@ -210,7 +211,7 @@ static size_t on_write(void *context, uint32_t number, const uint8_t *data, size
 static void on_close(void *context, uint32_t number, bool is_graceful)
 {
     struct swarm_stream *stream = swarm_stream_find(context, number);
-    if (stream == NULL)
+    if (stream == nullptr)
         return;
     forget(stream);
     if (is_graceful)
@@ -244,7 +245,7 @@ static void on_datagram(void *context, const struct net_address *from, const uin
 {
     struct swarm *swarm = context;
     struct endpoint endpoint = swarm_endpoint(from);
-    if (swarm->network != NULL && !swarm->is_stopping)
+    if (swarm->network != nullptr && !swarm->is_stopping)
         network_datagram(swarm->network, &endpoint, data, size, net_loop_now(swarm->core->loop));
 }
 
@@ -252,11 +253,11 @@ static bool open_udp(struct swarm *swarm, const char *address, struct error *err
 {
     bool is_ipv6 = address[0] == '[';
     struct net_udp *udp = net_udp_open(swarm->core->loop, address, on_datagram, swarm, error);
-    if (udp != NULL && is_ipv6)
+    if (udp != nullptr && is_ipv6)
         swarm->udp_ipv6[swarm->udp_ipv6_count++] = udp;
-    else if (udp != NULL)
+    else if (udp != nullptr)
         swarm->udp_ipv4[swarm->udp_ipv4_count++] = udp;
-    return udp != NULL;
+    return udp != nullptr;
 }
 
 static bool open_listener(struct swarm *swarm, const char *address, struct error *error)
@@ -273,7 +274,7 @@ static bool open_listener(struct swarm *swarm, const char *address, struct error
         .log = swarm->core->log,
     };
     struct net_listener *listener = net_listener_open(swarm->core->loop, &options, error);
-    if (listener == NULL)
+    if (listener == nullptr)
         return false;
     swarm->listeners[swarm->listeners_count] = listener;
     swarm->listeners_count++;
@@ -302,7 +303,7 @@ bool swarm_listen(struct swarm *swarm, struct error *error)
         return true;
     // A machine without IPv6 starts all the same, if it has IPv4.
     struct net_udp *probe = net_udp_open(swarm->core->loop, "[::]:0", on_datagram, swarm, &reason);
-    bool has_v6 = probe != NULL;
+    bool has_v6 = probe != nullptr;
     net_udp_close(probe);
     for (size_t i = 0; i < list->count; i++) {
         const char *address = list->items[i];
@@ -335,7 +336,7 @@ void swarm_close_sockets(struct swarm *swarm)
 {
     size_t cursor = 0;
     struct swarm_stream *stream;
-    while (swarm->streams != NULL && (stream = map_next(swarm->streams, &cursor)) != NULL) {
+    while (swarm->streams != nullptr && (stream = map_next(swarm->streams, &cursor)) != nullptr) {
         map_remove_current(swarm->streams, cursor);
         stream->number = 0;
         net_connection_reset(stream->connection);

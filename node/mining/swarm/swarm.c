@@ -48,7 +48,7 @@ static struct swarm_peer *find_peer(struct swarm *swarm, uint32_t number)
         if (swarm->peers[i].number == number)
             return &swarm->peers[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 bool swarm_has_peers(const struct swarm *swarm)
@@ -61,7 +61,7 @@ bool swarm_has_peers(const struct swarm *swarm)
 
 bool swarm_has_outside_peer(const struct swarm *swarm)
 {
-    return swarm->network != NULL &&
+    return swarm->network != nullptr &&
            network_has_outside_peer(swarm->network, swarm->local.items, swarm->local.count);
 }
 
@@ -77,10 +77,10 @@ static void log_peer(struct swarm *swarm, uint32_t number, const char *event, co
     char address[ENDPOINT_TEXT_SIZE] = "-";
     struct peers_view view = {.connection.way = PEER_INBOUND};
     // A peer has no slot before its HELLO.
-    if (peer != NULL || peers_view(network_peers(swarm->network), number, &view))
-        swarm_endpoint_text(swarm, peer != NULL ? &peer->endpoint : &view.connection.endpoint,
+    if (peer != nullptr || peers_view(network_peers(swarm->network), number, &view))
+        swarm_endpoint_text(swarm, peer != nullptr ? &peer->endpoint : &view.connection.endpoint,
                             address);
-    bool is_inbound = peer != NULL ? peer->is_inbound : view.connection.way == PEER_INBOUND;
+    bool is_inbound = peer != nullptr ? peer->is_inbound : view.connection.way == PEER_INBOUND;
     log_event(swarm->core->log, LOG_INFO, "network", event, LOG_U64("peer", number),
               LOG_TEXT("address", address), LOG_TEXT("way", is_inbound ? "inbound" : "outbound"),
               LOG_TEXT("reason", reason));
@@ -90,17 +90,17 @@ static void log_connection(struct swarm *swarm, uint32_t number, const char *eve
                            const char *reason)
 {
     const struct swarm_peer *peer = find_peer(swarm, number);
-    bool is_inbound = peer == NULL || peer->is_inbound;
+    bool is_inbound = peer == nullptr || peer->is_inbound;
     struct log_budget *budget = is_inbound ? &swarm->inbound_lines : &swarm->outbound_lines;
     if (may_log(swarm, budget, is_inbound ? "inbound peers" : "outbound peers"))
         log_peer(swarm, number, event, reason);
 }
 
-// `reason` NULL: the peer has connected.
+// `reason` nullptr: the peer has connected.
 static void publish_peer(struct swarm *swarm, const struct swarm_peer *peer, const char *reason)
 {
     core_publish(swarm->core,
-                 &(struct event){.kind = reason == NULL ? EVENT_PEER_UP : EVENT_PEER_DOWN,
+                 &(struct event){.kind = reason == nullptr ? EVENT_PEER_UP : EVENT_PEER_DOWN,
                                  .peer = {&peer->id, peer->is_inbound},
                                  .reason = reason});
 }
@@ -115,18 +115,18 @@ static void on_peer_opened(void *context, uint32_t peer, struct now now)
     swarm_contact_note(swarm);
     struct swarm_peer *slot = find_peer(swarm, 0);
     struct peers_view view;
-    if (slot != NULL && peers_view(network_peers(swarm->network), peer, &view))
+    if (slot != nullptr && peers_view(network_peers(swarm->network), peer, &view))
         *slot = (struct swarm_peer){.number = peer,
                                     .endpoint = view.connection.endpoint,
                                     .is_inbound = view.connection.way == PEER_INBOUND,
                                     .id = view.connection.id.hash};
-    if (slot != NULL && ip_is_public(&slot->endpoint.address)) {
+    if (slot != nullptr && ip_is_public(&slot->endpoint.address)) {
         free(swarm->local.items);
         swarm->local = net_interfaces_addresses(swarm->core->loop);
     }
     log_connection(swarm, peer, "peer connected", "");
-    if (slot != NULL)
-        publish_peer(swarm, slot, NULL);
+    if (slot != nullptr)
+        publish_peer(swarm, slot, nullptr);
 }
 
 static void on_peer_closed(void *context, uint32_t peer, const char *reason, struct now now)
@@ -134,7 +134,7 @@ static void on_peer_closed(void *context, uint32_t peer, const char *reason, str
     struct swarm *swarm = context;
     log_connection(swarm, peer, "peer disconnected", reason);
     struct swarm_peer *slot = find_peer(swarm, peer);
-    if (slot == NULL)
+    if (slot == nullptr)
         return;
     publish_peer(swarm, slot, reason);
     slot->number = 0;
@@ -192,7 +192,7 @@ static void on_alone(void *context, struct now)
     swarm->events.changed(swarm->events.context);
     struct swarm_problem problem = swarm_problem(swarm);
     // A proxy that fails has a line of its own, and advice about seeds would mislead.
-    if (problem.text == NULL || swarm_has_failing_proxy(swarm))
+    if (problem.text == nullptr || swarm_has_failing_proxy(swarm))
         return;
     char advice[SWARM_ADVICE_SIZE];
     snprintf(advice, sizeof(advice), "%s%s%s", swarm_first_advice(&problem), problem.advice,
@@ -311,7 +311,7 @@ bool swarm_is_newcomer(const struct swarm *swarm)
 
 void swarm_begin_if_ready(struct swarm *swarm)
 {
-    if (swarm->network != NULL || swarm->is_stopping || !swarm->has_identity ||
+    if (swarm->network != nullptr || swarm->is_stopping || !swarm->has_identity ||
         swarm->seeds_pending > 0)
         return;
     if (swarm->resolved_count > 0 || !needs_seed(swarm))
@@ -325,7 +325,7 @@ static void on_timer(void *context, struct now now)
 {
     struct swarm *swarm = context;
     chain_port_tick(swarm->port, now);
-    if (swarm->network != NULL)
+    if (swarm->network != nullptr)
         network_tick(swarm->network, now);
 }
 
@@ -436,14 +436,14 @@ const uint8_t *swarm_node_tag(const struct swarm *swarm)
 
 int64_t swarm_clock_lead_s(const struct swarm *swarm)
 {
-    if (swarm->network == NULL || swarm->core->is_built_in)
+    if (swarm->network == nullptr || swarm->core->is_built_in)
         return 0;
     return network_clock_lead_s(swarm->network, net_loop_now(swarm->core->loop));
 }
 
 void swarm_save(struct swarm *swarm)
 {
-    if (swarm->network != NULL)
+    if (swarm->network != nullptr)
         network_save(swarm->network, net_loop_now(swarm->core->loop));
 }
 
@@ -454,13 +454,13 @@ void swarm_stop(struct swarm *swarm)
     swarm->is_stopping = true;
     swarm_close_listeners(swarm);
     net_port_map_stop(swarm->port_map);
-    if (swarm->network != NULL)
+    if (swarm->network != nullptr)
         network_stop(swarm->network, net_loop_now(swarm->core->loop));
 }
 
 void swarm_free(struct swarm *swarm)
 {
-    if (swarm == NULL)
+    if (swarm == nullptr)
         return;
     swarm_seeds_clear(swarm);
     swarm_rendezvous_close(swarm);
@@ -483,7 +483,7 @@ void swarm_free(struct swarm *swarm)
 
 void swarm_turn_ended(struct swarm *swarm, struct now now)
 {
-    if (swarm->network == NULL) { // old headers of the daemon are freed meanwhile
+    if (swarm->network == nullptr) { // old headers of the daemon are freed meanwhile
         net_timer_start(swarm->timer, chain_port_next_deadline(swarm->port));
         return;
     }
@@ -515,7 +515,7 @@ struct swarm_view swarm_view(struct swarm *swarm)
         .listen_port = swarm->listen_port,
         .blocks_arrived = swarm->blocks_arrived,
     };
-    if (swarm->network != NULL) {
+    if (swarm->network != nullptr) {
         struct now now = net_loop_now(swarm->core->loop);
         view.clock_ahead_ms = network_clock_ahead_ms(swarm->network, now);
         view.clock_hint_ms = network_clock_hint_ms(swarm->network, false, now);

@@ -107,17 +107,17 @@ enum swarm_cause {
 
 // A problem with the network. The texts are valid as long as the swarm.
 struct swarm_problem {
-    const char *text;   // no capital letter, no full stop; NULL: no problem
+    const char *text;   // no capital letter, no full stop; nullptr: no problem
     const char *advice; // what to do, in full sentences
     enum swarm_cause cause;
-    // HOST:PORT of the failing seeds, or NULL. The texts leave them out, because visitors and
+    // HOST:PORT of the failing seeds, or nullptr. The texts leave them out, because visitors and
     // miners get the texts.
     const char *seeds;
     bool may_start_alone; // turning on first-node would solve the problem
     bool mines_apart;
     bool has_answer;          // a seed answers, so it is on and has the same secret
-    const char *first_advice; // about the other members; may be NULL
-    // Set with a NULL text if the node cannot rule the problem out.
+    const char *first_advice; // about the other members; may be nullptr
+    // Set with a nullptr text if the node cannot rule the problem out.
     bool is_unknown;
     struct wall_time since; // start of the warning about a change of rules
 };
@@ -200,7 +200,7 @@ bool swarm_has_peers(const struct swarm *swarm);
 bool swarm_has_had_peers(const struct swarm *swarm);
 
 struct swarm_view {
-    struct network *network;         // NULL until it has started
+    struct network *network;         // nullptr until it has started
     const struct identity *identity; // the id is zero until its proof of work is found
     const struct chain_port *port;
     bool is_private;

@@ -16,14 +16,14 @@ static bool check(const struct pool_daemon *daemon, const struct chain_params *c
     // A daemon without peers passes the check, although it refuses a template.
     if (is_good)
         error_clear(&found->error);
-    found->chain = is_good ? chain : NULL;
+    found->chain = is_good ? chain : nullptr;
     return is_good;
 }
 
 bool trial_daemon_check(const struct pool_daemon *daemon, const struct chain_params *chain,
                         struct trial_daemon *found)
 {
-    return check(daemon, chain, NULL, found);
+    return check(daemon, chain, nullptr, found);
 }
 
 // Like trial_daemon_check, but changes to the chain that the daemon's program suggests, if the
@@ -35,28 +35,29 @@ static bool check_with_hint(const struct pool_daemon *daemon, const struct chain
         return false;
     struct trial_daemon other = *found;
     const struct chain_params *hinted = found->state.hinted;
-    if (hinted != NULL && hinted != chain && trial_daemon_check(daemon, hinted, &other))
+    if (hinted != nullptr && hinted != chain && trial_daemon_check(daemon, hinted, &other))
         *found = other;
     return true;
 }
 
-// Returns the chain that the port suggests, or else the path of the cookie file, or else NULL.
+// Returns the chain that the port suggests, or else the path of the cookie file, or else nullptr.
 static const struct chain_params *guess_chain(const struct pool_daemon *daemon)
 {
     const struct chain_params *chain;
     const struct url url = url_split(daemon->url);
     uint16_t port;
-    for (size_t i = 0; (chain = chain_params_row(i)) != NULL; i++) {
+    for (size_t i = 0; (chain = chain_params_row(i)) != nullptr; i++) {
         if (url_read_port(&url, &port) && port == chain->rpc_port)
             return chain;
     }
-    for (size_t i = 0; daemon->cookie_file != NULL && (chain = chain_params_row(i)) != NULL; i++) {
+    for (size_t i = 0; daemon->cookie_file != nullptr && (chain = chain_params_row(i)) != nullptr;
+         i++) {
         char word[LOCAL_WORD_SIZE];
         local_coin_word(chain, word);
-        if (strstr(daemon->cookie_file, word) != NULL)
+        if (strstr(daemon->cookie_file, word) != nullptr)
             return chain;
     }
-    return NULL;
+    return nullptr;
 }
 
 // Several coins call their chain "main". Their blocks or the rules of a template tell them apart,
@@ -65,13 +66,13 @@ static const struct chain_params *guess_chain(const struct pool_daemon *daemon)
 bool trial_daemon_detect(const struct pool_daemon *daemon, struct trial_daemon *found)
 {
     const struct chain_params *chain, *usual = guess_chain(daemon);
-    if (usual != NULL && check_with_hint(daemon, usual, found))
+    if (usual != nullptr && check_with_hint(daemon, usual, found))
         return true;
     struct trial_daemon first = *found; // If all chains fail, the first error is reported.
-    for (size_t i = 0; (chain = chain_params_row(i)) != NULL; i++) {
+    for (size_t i = 0; (chain = chain_params_row(i)) != nullptr; i++) {
         if (chain != usual && check_with_hint(daemon, chain, found))
             return true;
-        if (i == 0 && usual == NULL)
+        if (i == 0 && usual == nullptr)
             first = *found;
         if (!found->state.is_accepted)
             break;
@@ -82,7 +83,7 @@ bool trial_daemon_detect(const struct pool_daemon *daemon, struct trial_daemon *
 
 uint16_t trial_daemon_spare_port(const struct chain_params *chain)
 {
-    return local_namesake(chain) == NULL ? 0 : (uint16_t)(chain->rpc_port + SPARE_PORT_DISTANCE);
+    return local_namesake(chain) == nullptr ? 0 : (uint16_t)(chain->rpc_port + SPARE_PORT_DISTANCE);
 }
 
 // Tries the usual cookie files on a daemon that has refused a call without a login. If the daemon
@@ -114,7 +115,7 @@ static void try_cookies(const struct chain_params *chain, const char *data,
 static bool find_at(const char *url, const struct chain_params *chain, const char *data,
                     struct trial_daemon *found)
 {
-    *found = (struct trial_daemon){.chain = NULL};
+    *found = (struct trial_daemon){.chain = nullptr};
     snprintf(found->url, sizeof(found->url), "%s", url);
     bool is_good = trial_daemon_check(&(struct pool_daemon){.url = found->url}, chain, found);
     if (is_good || !found->state.is_reached)
@@ -146,7 +147,7 @@ bool trial_daemon_is_usual(const char *data, const char *url, const char *cookie
 {
     const struct chain_params *chain;
     char usual[CONFIG_TEXT_SIZE];
-    for (size_t i = 0; (chain = chain_params_row(i)) != NULL; i++) {
+    for (size_t i = 0; (chain = chain_params_row(i)) != nullptr; i++) {
         local_url(chain, usual);
         bool has_url = strcmp(url, usual) == 0 ||
                        (local_configured_url(chain, usual) && strcmp(url, usual) == 0);
@@ -162,21 +163,21 @@ bool trial_daemon_is_usual(const char *data, const char *url, const char *cookie
 bool trial_daemon_check_pool(const struct pool_daemon *daemon, const struct pool *pool,
                              struct trial_daemon *found)
 {
-    struct trial_daemon other = {.chain = NULL};
+    struct trial_daemon other = {.chain = nullptr};
     if (check(daemon, pool->chain, pool, found))
         return true;
     const char *coin = found->state.other_coin;
     // Between chains with the same first block, the detection may rely on a hint alone.
-    if (coin == NULL && found->state.is_accepted && trial_daemon_detect(daemon, &other) &&
+    if (coin == nullptr && found->state.is_accepted && trial_daemon_detect(daemon, &other) &&
         other.chain != pool->chain && !lineage_shares_start(other.chain, pool->chain))
         coin = chain_title(other.chain);
-    found->is_of_other_chain = coin != NULL || found->state.lacks_anchor;
+    found->is_of_other_chain = coin != nullptr || found->state.lacks_anchor;
     if (found->is_of_other_chain)
         error_set(
             &found->error,
             "The pool is on %s, but your full node is on %s. Choose a full node of the pool's "
             "chain, or another pool.",
             chain_title(pool->chain),
-            coin != NULL ? coin : "a chain without the pool's anchor block");
+            coin != nullptr ? coin : "a chain without the pool's anchor block");
     return false;
 }

@@ -9,7 +9,7 @@
 struct trial_daemon {
     char url[CONFIG_TEXT_SIZE];
     char cookie[CONFIG_TEXT_SIZE];
-    const struct chain_params *chain; // NULL: unknown
+    const struct chain_params *chain; // nullptr: unknown
     struct pool_daemon_state state;
     bool is_of_other_chain; // trial_daemon_check_pool: it does not run the pool's chain
     struct error error;     // "" if the daemon is usable

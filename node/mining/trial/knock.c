@@ -8,7 +8,7 @@
 struct trial_knock {
     struct trial_knock_options options;
     struct net_loop *loop;
-    struct net_connection *connection; // NULL once it is closed
+    struct net_connection *connection; // nullptr once it is closed
     struct stream_knock knock;
     enum trial_knock_result result; // if the connection ended now
     struct dht_key key;
@@ -52,12 +52,12 @@ static void on_received(void *context, struct net_connection *connection, const 
 static void on_closed(void *context, struct net_connection *, const char *)
 {
     struct trial_knock *knock = context;
-    knock->connection = NULL;
+    knock->connection = nullptr;
     if (knock->is_abandoned)
         release(knock);
     else
         knock->options.ended(knock->options.context, knock->result,
-                             knock->result == TRIAL_KNOCK_ANSWERED ? &knock->key : NULL);
+                             knock->result == TRIAL_KNOCK_ANSWERED ? &knock->key : nullptr);
 }
 
 struct trial_knock *trial_knock_new(struct net_loop *loop,
@@ -78,10 +78,10 @@ struct trial_knock *trial_knock_new(struct net_loop *loop,
 
 void trial_knock_free(struct trial_knock *knock)
 {
-    if (knock == NULL)
+    if (knock == nullptr)
         return;
     knock->is_abandoned = true;
-    if (knock->connection != NULL)
+    if (knock->connection != nullptr)
         net_connection_reset(knock->connection);
     else
         release(knock);

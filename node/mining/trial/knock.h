@@ -20,7 +20,7 @@ struct trial_knock_options {
     const struct seed_name *seed;
     const struct membership *membership; // must outlive the knock
     const struct env *env;
-    // Called at most once. `key` is NULL unless the seed has answered.
+    // Called at most once. `key` is nullptr unless the seed has answered.
     void (*ended)(void *context, enum trial_knock_result result, const struct dht_key *key);
     void *context;
 };

@@ -12,9 +12,9 @@
 uint16_t trial_ports_of(const char *address)
 {
     const char *colon = strrchr(address, ':');
-    if (colon == NULL || strncmp(address, "unix:", 5) == 0)
+    if (colon == nullptr || strncmp(address, "unix:", 5) == 0)
         return 0;
-    return (uint16_t)strtoul(colon + 1, NULL, 10);
+    return (uint16_t)strtoul(colon + 1, nullptr, 10);
 }
 
 static void on_datagram(void *, const struct net_address *, const uint8_t *, size_t)
@@ -28,9 +28,9 @@ static void on_accepted(void *, struct net_connection *connection)
 
 static bool can_bind_udp(struct net_loop *loop, const char *address, struct error *error)
 {
-    struct net_udp *udp = net_udp_open(loop, address, on_datagram, NULL, error);
+    struct net_udp *udp = net_udp_open(loop, address, on_datagram, nullptr, error);
     net_udp_close(udp);
-    return udp != NULL;
+    return udp != nullptr;
 }
 
 static bool can_listen(struct net_loop *loop, const char *address, struct error *error)
@@ -41,14 +41,14 @@ static bool can_listen(struct net_loop *loop, const char *address, struct error 
     struct net_listener *listener = net_listener_open(loop, &options, error);
     net_listener_close(listener);
     log_free(log);
-    return listener != NULL;
+    return listener != nullptr;
 }
 
 bool trial_ports_is_free(const struct config_list *addresses, uint16_t port, bool has_udp,
                          struct error *error)
 {
     struct net_loop *loop = net_loop_new();
-    if (loop == NULL)
+    if (loop == nullptr)
         return error_set(error, NO_RESOURCES);
     // On a machine without IPv6, the node leaves out such addresses if it has others.
     bool skips_ipv6 = addresses->count > 1 && !can_bind_udp(loop, "[::]:0", error);
@@ -80,7 +80,7 @@ static bool is_of_machine(const struct net_loop *loop, const struct ip *ip)
     return is_own;
 }
 
-// Another pool on this machine may have the same port at another address. ip: NULL for any.
+// Another pool on this machine may have the same port at another address. ip: nullptr for any.
 static bool listens_at(const struct config_list *addresses, const struct ip *ip, uint16_t port)
 {
     for (size_t i = 0; i < addresses->count; i++) {
@@ -88,7 +88,7 @@ static bool listens_at(const struct config_list *addresses, const struct ip *ip,
         struct ip own;
         if (trial_ports_of(address) != port)
             continue;
-        if (ip == NULL ||
+        if (ip == nullptr ||
             !ip_parse_host(address, (size_t)(strrchr(address, ':') - address), &own) ||
             ip_equal(&own, &(struct ip){.family = own.family}) || ip_equal(&own, ip))
             return true;
@@ -120,13 +120,13 @@ static bool is_own_url(const char *url, const char *proxy, const struct config *
     struct pool_url pool;
     struct error ignored;
     if (!pool_url_parse(url, &pool, &ignored) || pool.is_own_pool ||
-        !serves_miners_at(config, NULL, pool.port))
+        !serves_miners_at(config, nullptr, pool.port))
         return false;
     struct own_search search = {.loop = net_loop_new(), .config = config};
-    if (search.loop == NULL)
+    if (search.loop == nullptr)
         return false;
     net_proxy_set(search.loop, proxy); // so that no name is looked up
-    if (net_resolve_begin(search.loop, pool.host, pool.port, on_resolved, &search) != NULL)
+    if (net_resolve_begin(search.loop, pool.host, pool.port, on_resolved, &search) != nullptr)
         net_loop_run(search.loop);
     net_loop_free(search.loop);
     return search.is_own;

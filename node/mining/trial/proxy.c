@@ -9,10 +9,10 @@ bool trial_proxy(const char *url, struct net_proxy_view *view)
 {
     struct net_loop *loop = net_loop_new();
     *view = (struct net_proxy_view){NET_PROXY_DOWN, .reason = "the system lacks resources"};
-    if (loop == NULL)
+    if (loop == nullptr)
         return false;
     net_proxy_set(loop, url);
-    struct net_proxy_monitor *monitor = net_proxy_monitor_new(loop, NULL, on_tried, loop);
+    struct net_proxy_monitor *monitor = net_proxy_monitor_new(loop, nullptr, on_tried, loop);
     net_loop_run(loop);
     *view = net_loop_proxy(loop)->view;
     net_proxy_monitor_free(monitor);

@@ -12,7 +12,7 @@
 
 struct asked_pool {
     struct upstream_run *run;
-    struct client_stream *stream; // NULL once it has a result
+    struct client_stream *stream; // nullptr once it has a result
     struct buffer received;
     size_t read;          // bytes of the lines so far
     struct error failure; // clear: subscribed
@@ -30,7 +30,7 @@ static void end(struct asked_pool *pool, const char *failure)
 {
     error_set(&pool->failure, "%s", failure);
     client_stream_close(pool->stream);
-    pool->stream = NULL;
+    pool->stream = nullptr;
     if (--pool->run->waiting_count == 0)
         net_loop_stop(pool->run->loop);
 }
@@ -47,9 +47,9 @@ static void on_connected(void *context)
 static void read_line(struct asked_pool *pool, const char *line, size_t size)
 {
     struct json *json = json_parse(line, size, TOKENS_MAX);
-    if (json == NULL && size > 1 && line[0] != '{')
+    if (json == nullptr && size > 1 && line[0] != '{')
         end(pool, "its answer is not Stratum V1");
-    else if (json != NULL && !json_is_present(json_get(json_root(json), "method")))
+    else if (json != nullptr && !json_is_present(json_get(json_root(json), "method")))
         end(pool, json_size(json_get(json_root(json), "result")) >= 3
                       ? ""
                       : "it refuses the subscription");
@@ -62,10 +62,10 @@ static void on_received(void *context, const uint8_t *data, size_t size)
     write_bytes(&pool->received, data, size);
     if (pool->received.failed)
         end(pool, "its answer is not Stratum V1");
-    while (pool->stream != NULL && pool->read < pool->received.size) {
+    while (pool->stream != nullptr && pool->read < pool->received.size) {
         const char *line = (const char *)pool->received.data + pool->read;
         const char *line_end = memchr(line, '\n', pool->received.size - pool->read);
-        if (line_end == NULL)
+        if (line_end == nullptr)
             return;
         pool->read += (size_t)(line_end - line) + 1;
         read_line(pool, line, (size_t)(line_end - line));
@@ -98,8 +98,8 @@ static void begin(struct upstream_run *run, struct asked_pool *pool, const char 
                                                   .timeout_ms = WAIT_MS};
     pool->lacks_proxy = net_proxy_is_lacking(run->loop, url.host);
     pool->stream = client_stream_open(run->loop, &options, &events, pool);
-    run->waiting_count += pool->stream != NULL;
-    if (pool->stream == NULL)
+    run->waiting_count += pool->stream != nullptr;
+    if (pool->stream == nullptr)
         error_set(&pool->failure, "the system lacks resources");
     else
         error_set(&pool->failure, "no answer within %d seconds", run->wait_ms / 1000);
@@ -108,7 +108,7 @@ static void begin(struct upstream_run *run, struct asked_pool *pool, const char 
 bool trial_upstream_run(const struct config_list *urls, const char *proxy, struct error *problem)
 {
     struct upstream_run run = {.loop = net_loop_new()};
-    bool is_good = run.loop != NULL;
+    bool is_good = run.loop != nullptr;
     error_set(problem, "The system lacks resources for the test.");
     if (!is_good)
         return false;

@@ -88,11 +88,11 @@ void upgrade_connection_records(struct codec *state, struct upgrade_connections 
     }
 }
 
-// A template that is NULL is left out, and is read as NULL.
+// A template that is nullptr is left out, and is read as nullptr.
 static void template_field(struct codec *codec, const char *name,
                            struct block_template **block_template)
 {
-    if (!codec_is_reading(codec) && *block_template == NULL)
+    if (!codec_is_reading(codec) && *block_template == nullptr)
         return;
     struct codec record = codec_begin(codec, name, CODEC_NAMED);
     if (codec_is_reading(codec))

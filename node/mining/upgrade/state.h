@@ -56,7 +56,7 @@ struct codec upgrade_stratum_record(struct codec *state);
 void upgrade_connection_records(struct codec *state, struct upgrade_connections *connections);
 
 // Writes or reads the workbase behind a work of the Stratum engine. After reading, a damaged member
-// is NULL. So is the mint if the share-chain lacks its anchor.
+// is nullptr. So is the mint if the share-chain lacks its anchor.
 void upgrade_work_fields(struct codec *codec, struct sharechain *chain, struct node_workbase *work);
 
 #endif

@@ -1,6 +1,6 @@
 // The new process of a live upgrade (upgrade.h): it continues with the state and connections of the
 // running one. The start of a node calls new, begin, join and finish in this order, or fail. If the
-// node was started in the usual way, the takeover is NULL, and every function does nothing and
+// node was started in the usual way, the takeover is nullptr, and every function does nothing and
 // succeeds.
 #ifndef SHOAL_NODE_MINING_UPGRADE_TAKEOVER_H
 #define SHOAL_NODE_MINING_UPGRADE_TAKEOVER_H
@@ -10,7 +10,7 @@
 struct node_upgrade;
 struct takeover;
 
-// NULL if no process is waiting for this one. Call it before there are threads.
+// nullptr if no process is waiting for this one. Call it before there are threads.
 struct takeover *takeover_new(void);
 // Call it once the configuration is valid. Standard error then goes to the log of the running
 // process; before, it is kept as the reason of a failure.

@@ -55,7 +55,7 @@ static void end_attempt(struct node_upgrade *upgrade, struct buffer *errors)
     miners_pause(&upgrade->mining->miners, false);
     net_timer_free(attempt->timer);
     free(attempt);
-    upgrade->attempt = NULL;
+    upgrade->attempt = nullptr;
 }
 
 static void report_failure(struct node_upgrade *upgrade)
@@ -111,13 +111,13 @@ static const char *reason_of(const struct net_message *message)
 
 void upgrade_outdate(struct node_upgrade *upgrade)
 {
-    if (upgrade->attempt != NULL)
+    if (upgrade->attempt != nullptr)
         fail(upgrade, "the configuration was reloaded meanwhile: try again");
 }
 
 void upgrade_close(struct node_upgrade *upgrade)
 {
-    if (upgrade->attempt == NULL)
+    if (upgrade->attempt == nullptr)
         return;
     struct buffer errors = buffer_init(0);
     end_attempt(upgrade, &errors);
@@ -160,7 +160,7 @@ static void save_facts(const struct node_upgrade *upgrade, uint64_t frozen_ns, s
                                   .root = sharechain_root_height(core->sharechain),
                                   .is_synced = swarm_is_synced(upgrade->mining->swarm),
                                   .is_drained = upgrade->mining->work.facts.is_drained,
-                                  .is_idle = upgrade->mining->work.block_template == NULL,
+                                  .is_idle = upgrade->mining->work.block_template == nullptr,
                                   .version = SHOAL_VERSION,
                                   .upstream = upstream_shares(upgrade),
                                   .tip_ages = upgrade->mining->tip_ages,
@@ -244,7 +244,7 @@ static void switch_over(struct node_upgrade *upgrade)
     uint64_t frozen_ns = net_clock_ns();
     // The new process does not announce the shares of this one, so they are sent now.
     swarm_flush(upgrade->mining->swarm);
-    upgrade_save(upgrade->mining, NULL);
+    upgrade_save(upgrade->mining, nullptr);
     // The store is held before the last answers are sent to miners. Sending can close a connection,
     // which changes records, and the file must not change while the new process reads it.
     if (!settle_and_hold(core->store)) {
@@ -327,7 +327,7 @@ static void await_load(struct attempt *attempt)
     // The new process has finished reading. All is committed now, so that little is left for the
     // switch.
     store_hold(upgrade->mining->core->store, false);
-    upgrade_save(upgrade->mining, NULL);
+    upgrade_save(upgrade->mining, nullptr);
     store_flush(upgrade->mining->core->store);
     miners_pause(&upgrade->mining->miners, true);
     begin_step(attempt, STEP_PENDING, PENDING_MS);
@@ -375,11 +375,11 @@ static void on_timer(void *context, struct now now)
 
 bool upgrade_can_begin(const struct node_upgrade *upgrade, struct error *error)
 {
-    if (upgrade->attempt != NULL)
+    if (upgrade->attempt != nullptr)
         return error_set(error, "An upgrade is in progress.");
     if (upgrade->mining->core->is_stopping)
         return error_set(error, "The node is stopping.");
-    if (upgrade->host.replaced == NULL)
+    if (upgrade->host.replaced == nullptr)
         return error_set(error, "This program cannot be replaced.");
     if (getpid() == 1)
         return error_set(error, "The node is the first process of a container, which ends with "

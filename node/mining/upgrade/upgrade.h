@@ -69,7 +69,7 @@ struct upgrade_host {
     int (*accounts_lock)(void *context);
     // True while an action of an operator is being saved.
     bool (*is_busy)(void *context);
-    // Ends this process at once, without closing anything. NULL: it cannot be replaced.
+    // Ends this process at once, without closing anything. nullptr: it cannot be replaced.
     void (*replaced)(void *context);
 };
 
@@ -82,7 +82,7 @@ struct node_upgrade {
     char before[UPGRADE_VERSION_SIZE]; // the version that this process has replaced
     bool is_idle;                      // the replaced process had no work of its own
     int64_t silence_ms;                // time in which neither process answered miners
-    struct attempt *attempt;           // in progress, or NULL
+    struct attempt *attempt;           // in progress, or nullptr
 };
 
 // Puts into the store all that the node otherwise saves now and then: for a new process, or for a

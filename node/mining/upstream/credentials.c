@@ -22,7 +22,7 @@ void credentials_read_miner(struct credentials_miner *out, const struct stratum_
                                          .solo_percent = miner->options.solo_percent,
                                          .team = miner->options.team,
                                          .fixed = miner->options.fixed};
-    bool has_address = chain != NULL && passed.aux.size > 0 &&
+    bool has_address = chain != nullptr && passed.aux.size > 0 &&
                        address_encode(&chain->params, &passed.aux, address);
     size_t size = strlen(miner->user) - strlen(miner->worker);
     size -= size > 0 && miner->worker[0] != '\0' ? 1 : 0; // the dot
@@ -31,11 +31,11 @@ void credentials_read_miner(struct credentials_miner *out, const struct stratum_
     snprintf(out->aux_address, sizeof(out->aux_address), "%s", has_address ? address : "");
     const struct miner_options payees = {.aux = passed.aux, .solo_percent = passed.solo_percent};
     write_options(&passed, chain, out->options[PASSED_ALL]);
-    write_options(&payees, has_address ? chain : NULL, out->options[PASSED_PAYEES]);
-    write_options(&payees, NULL, out->options[PASSED_SOLO]);
+    write_options(&payees, has_address ? chain : nullptr, out->options[PASSED_PAYEES]);
+    write_options(&payees, nullptr, out->options[PASSED_SOLO]);
 }
 
-// The value of the placeholder with which the pattern begins; NULL if it begins with none.
+// The value of the placeholder with which the pattern begins; nullptr if it begins with none.
 static const char *find_value(const char *pattern, const struct credentials_miner *miner)
 {
     const struct {
@@ -48,7 +48,7 @@ static const char *find_value(const char *pattern, const struct credentials_mine
         if (strncmp(pattern, values[i].name, strlen(values[i].name)) == 0)
             return values[i].value;
     }
-    return NULL;
+    return nullptr;
 }
 
 // Without a value, a separator before the placeholder is removed, too: "{address}.{worker}" becomes
@@ -59,14 +59,14 @@ static void expand(const char *pattern, const struct credentials_miner *miner, c
     struct buffer out = buffer_init_fixed(text, capacity - 1);
     for (; *pattern != '\0' && !out.failed; pattern++) {
         const char *value = find_value(pattern, miner);
-        if (value == NULL) {
+        if (value == nullptr) {
             write_u8(&out, (uint8_t)*pattern);
             continue;
         }
         bool is_missing = value[0] == '\0' && out.size > 0;
         if (is_missing && text[out.size - 1] == '=')
             value = "none";
-        else if (is_missing && strchr("._-+/,", text[out.size - 1]) != NULL)
+        else if (is_missing && strchr("._-+/,", text[out.size - 1]) != nullptr)
             out.size--;
         write_text(&out, value);
         pattern = strchr(pattern, '}');
@@ -77,8 +77,8 @@ static void expand(const char *pattern, const struct credentials_miner *miner, c
 void credentials_write(const struct credentials *patterns, const struct credentials_miner *miner,
                        struct credentials *login)
 {
-    bool has_password = patterns != NULL && patterns->password[0] != '\0';
-    expand(patterns != NULL ? patterns->user : UPSTREAM_ADDRESS "." UPSTREAM_WORKER, miner,
+    bool has_password = patterns != nullptr && patterns->password[0] != '\0';
+    expand(patterns != nullptr ? patterns->user : UPSTREAM_ADDRESS "." UPSTREAM_WORKER, miner,
            login->user, sizeof(login->user));
     expand(has_password ? patterns->password : UPSTREAM_OPTIONS, miner, login->password,
            sizeof(login->password));

@@ -29,12 +29,12 @@ struct credentials {
     char password[512];
 };
 
-// `chain` is the auxiliary chain of the pool; NULL: no merged mining.
+// `chain` is the auxiliary chain of the pool; nullptr: no merged mining.
 void credentials_read_miner(struct credentials_miner *out, const struct stratum_session_view *miner,
                             const struct aux_chain *chain);
 // Replaces the placeholders, and cuts a result that is too long. An empty password pattern stands
-// for the miner's options. For a guest, or at another node of this pool, pass NULL for `patterns`:
-// the user name is then "{address}.{worker}", and the password has the options.
+// for the miner's options. For a guest, or at another node of this pool, pass nullptr for
+// `patterns`: the user name is then "{address}.{worker}", and the password has the options.
 void credentials_write(const struct credentials *patterns, const struct credentials_miner *miner,
                        struct credentials *login);
 // True if the pool pays the miner's own address, and no account. In "account.{address}", the

@@ -196,7 +196,7 @@ static void move_miners(struct feeds *feeds, const struct upstreams_view *pools,
     struct move_batch *batch = &feeds->batch;
     struct stratum_totals totals = stratum_totals(feeds->options.stratum, now);
     for (; batch->group < STRATUM_GROUPS_COUNT; batch->group++) {
-        if (batch->group == STRATUM_BOTH_COINS && feeds->options.aux_chain == NULL)
+        if (batch->group == STRATUM_BOTH_COINS && feeds->options.aux_chain == nullptr)
             continue; // it has no miners, and a walk over all of them takes time
         if (!move_some(feeds, batch->group, fallback_batch(totals.sessions))) {
             batch->is_running = true;
@@ -355,9 +355,9 @@ void feeds_start(struct feeds *feeds)
 
 void feeds_free(struct feeds *feeds)
 {
-    if (feeds == NULL)
+    if (feeds == nullptr)
         return;
-    stratum_set_diverter(feeds->options.stratum, NULL, NULL);
+    stratum_set_diverter(feeds->options.stratum, nullptr, nullptr);
     upstreams_free(feeds->upstreams);
     net_timer_free(feeds->timer);
     free(feeds);
@@ -390,7 +390,7 @@ struct feeds_view feeds_view(const struct feeds *feeds)
     struct upstreams_view pools = upstreams_view(feeds->upstreams);
     struct feeds_view view = {
         .is_configured = upstreams_is_configured(feeds->upstreams),
-        .reason = fallback->has_work ? NULL : feeds->plan.text,
+        .reason = fallback->has_work ? nullptr : feeds->plan.text,
         .pool = "",
         .is_name_refused = !fallback->has_work && pools.is_owner_refused,
         .has_waiting_login = pools.is_waiting,

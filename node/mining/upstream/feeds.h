@@ -17,7 +17,7 @@ struct feeds;
 struct feeds *feeds_new(const struct upstreams_options *options);
 // Miners can connect from now on: the time that the node took to load does not count as their wait.
 void feeds_start(struct feeds *feeds);
-// Ends all connections to pools. Call it just before stratum_free. Accepts NULL.
+// Ends all connections to pools. Call it just before stratum_free. Accepts nullptr.
 void feeds_free(struct feeds *feeds);
 void feeds_configure(struct feeds *feeds, const struct config *config);
 // Skips other nodes of the node's own pool, which are useless while that pool drops the shares.
@@ -37,7 +37,7 @@ void feeds_miner_connected(struct feeds *feeds);
 struct feeds_view {
     bool is_configured;
     bool is_away;                 // some or all miners work for another pool, or are about to
-    const char *reason;           // why they get no own work; NULL if all get it, or in a drain
+    const char *reason;           // why they get no own work; nullptr if all get it, or in a drain
     const char *pool;             // that pool's URL; "" if none provides work
     size_t miners;                // miners at other pools for this reason, not for a split
     unsigned split_percent;       // as configured

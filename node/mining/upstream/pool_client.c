@@ -32,7 +32,7 @@ struct pool_client {
     struct log *log;
     struct net_timer *timer;
     struct client_stream *stream;
-    struct upstream *upstream; // NULL until connected
+    struct upstream *upstream; // nullptr until connected
     char host[CONFIG_HOST_SIZE];
     uint16_t port;
     char user[256], password[512];
@@ -59,7 +59,7 @@ static void copy_public(const struct pool_client *client, const char *text, stru
 {
     size_t size = client->is_password_secret ? strlen(client->password) : 0;
     error_set(out, "%s", text);
-    for (char *at = out->text; size >= SECRET_MIN && (at = strstr(at, client->password)) != NULL;
+    for (char *at = out->text; size >= SECRET_MIN && (at = strstr(at, client->password)) != nullptr;
          at += 3) {
         memmove(at + 3, at + size, strlen(at + size) + 1);
         memset(at, '*', 3);
@@ -115,7 +115,7 @@ static void on_answered(void *context, const struct upstream_answer *answer)
     struct pool_client *client = context;
     struct upstream_answer public = *answer;
     struct error rejection;
-    if (answer->rejection != NULL) {
+    if (answer->rejection != nullptr) {
         copy_public(client, answer->rejection, &rejection);
         public.rejection = rejection.text;
     }
@@ -138,7 +138,7 @@ static bool is_same_host(const char *named, const char *own)
 {
     named += named[0] == '[';
     size_t size = strlen(named), own_size = strlen(own);
-    size -= size > 0 && strchr("].", named[size - 1]) != NULL;
+    size -= size > 0 && strchr("].", named[size - 1]) != nullptr;
     own_size -= own_size > 0 && own[own_size - 1] == '.';
     return size == own_size && strncasecmp(named, own, size) == 0;
 }
@@ -204,7 +204,7 @@ static void on_closed(void *context, const char *reason)
 {
     struct pool_client *client = context;
     client->is_busy = true;
-    set_end(client, client->upstream == NULL ? UPSTREAM_UNREACHABLE : UPSTREAM_CLOSED, reason);
+    set_end(client, client->upstream == nullptr ? UPSTREAM_UNREACHABLE : UPSTREAM_CLOSED, reason);
     leave(client);
 }
 
@@ -241,15 +241,15 @@ struct pool_client *pool_client_open(const struct pool_client_options *options,
                                                  .timeout_ms = CONNECT_MS};
     client->timer = net_timer_new(options->loop, on_timer, client);
     client->stream = client_stream_open(options->loop, &stream, &stream_events, client);
-    if (client->stream != NULL)
+    if (client->stream != nullptr)
         return client;
     free_client(client);
-    return NULL;
+    return nullptr;
 }
 
 void pool_client_close(struct pool_client *client)
 {
-    if (client == NULL)
+    if (client == nullptr)
         return;
     client->state = CLIENT_CLOSED;
     if (!client->is_busy)

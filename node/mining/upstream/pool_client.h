@@ -34,10 +34,10 @@ struct pool_client_options {
     double difficulty_min, difficulty_asked; // as in struct upstream_options
 };
 
-// Copies options and events. NULL if the thread that connects cannot start.
+// Copies options and events. nullptr if the thread that connects cannot start.
 struct pool_client *pool_client_open(const struct pool_client_options *options,
                                      const struct pool_client_events *events, void *context);
-void pool_client_close(struct pool_client *client); // accepts NULL
+void pool_client_close(struct pool_client *client); // accepts nullptr
 
 // As upstream_submit. Call it only after the first job.
 bool pool_client_submit(struct pool_client *client, const struct upstream_share *share);

@@ -55,7 +55,7 @@ static struct listed_pool *pool_of(const struct pool_connection *connection)
 
 size_t pool_logins_pool_of(const struct stratum_feed *feed, struct now now)
 {
-    if (feed == NULL)
+    if (feed == nullptr)
         return CHOICE_NONE;
     struct stratum_feed_view view = stratum_feed_view(feed, now);
     return view.has_work ? ((const struct pool_connection *)view.context)->pool : CHOICE_NONE;
@@ -70,7 +70,7 @@ static bool has_owners_password(const struct pool_connection *connection)
 
 static bool is_in_split(const struct pool_connection *connection)
 {
-    return connection->login != NULL &&
+    return connection->login != nullptr &&
            pool_login_use(connection->logins, connection->login) == UPSTREAMS_SPLIT;
 }
 
@@ -84,7 +84,7 @@ static void count_fate(const struct pool_connection *connection, uint64_t count,
 // Adds a share to the login's measure. The timer acts on it, because the engine may be running.
 static void measure(const struct pool_connection *connection, bool is_lost)
 {
-    if (connection->sender == NULL)
+    if (connection->sender == nullptr)
         return;
     struct answers *answers = &connection->sender->answers[connection->pool];
     answers_count(answers, is_lost, pool_logins_now(connection->logins));
@@ -111,13 +111,13 @@ static void close_client(struct pool_connection *connection)
     connection->logins->shares->unanswered -= connection->unanswered;
     connection->unanswered = 0;
     pool_client_close(connection->client);
-    connection->client = NULL;
+    connection->client = nullptr;
 }
 
 static void retire(struct pool_connection *connection)
 {
     connection->state = CONNECTION_RETIRED;
-    connection->login = NULL;
+    connection->login = nullptr;
     connection->next_retired = connection->logins->retired;
     connection->logins->retired = connection;
 }
@@ -125,7 +125,7 @@ static void retire(struct pool_connection *connection)
 void pool_connection_free_retired(struct pool_logins *logins, bool is_all)
 {
     struct now now = pool_logins_now(logins);
-    for (struct pool_connection **at = &logins->retired; *at != NULL;) {
+    for (struct pool_connection **at = &logins->retired; *at != nullptr;) {
         struct pool_connection *connection = *at;
         bool is_used =
             connection->unanswered > 0 || stratum_feed_view(connection->feed, now).expects_shares;
@@ -142,21 +142,21 @@ void pool_connection_free_retired(struct pool_logins *logins, bool is_all)
 
 void pool_connection_drop(struct pool_connection *connection)
 {
-    if (connection == NULL)
+    if (connection == nullptr)
         return;
     struct pool_logins *logins = connection->logins;
     struct pool_login *login = connection->login;
     struct now now = pool_logins_now(logins);
     pool_logins_wake(logins);
     if (connection->state == CONNECTION_CONNECTING) {
-        *(login != NULL ? &login->next : &logins->tests[connection->pool]) = NULL;
+        *(login != nullptr ? &login->next : &logins->tests[connection->pool]) = nullptr;
         logins->connecting--;
         pool_client_close(connection->client);
         free(connection);
         return;
     }
-    assert(login != NULL); // A test ends at its first job.
-    login->current = NULL;
+    assert(login != nullptr); // A test ends at its first job.
+    login->current = nullptr;
     login->idle_since = now.mono;
     login->served_until = mono_after(now.mono, CHANGE_MS);
     pool_of(connection)->connections--;
@@ -168,8 +168,8 @@ void pool_connection_drop(struct pool_connection *connection)
 static bool pays(const struct upstream_job *job, const struct script *payout)
 {
     return payout->size > 0 &&
-           (memmem(job->after, job->after_size, payout->bytes, payout->size) != NULL ||
-            memmem(job->before, job->before_size, payout->bytes, payout->size) != NULL);
+           (memmem(job->after, job->after_size, payout->bytes, payout->size) != nullptr ||
+            memmem(job->before, job->before_size, payout->bytes, payout->size) != nullptr);
 }
 
 // True if the pool should pay the miner in its coinbase, and has not. That is not expected of the
@@ -237,7 +237,7 @@ static void pass_wish(struct pool_connection *connection, double wished)
 static void on_miner_wished(void *context)
 {
     struct pool_connection *connection = context;
-    if (connection->login != NULL && !connection->has_wished)
+    if (connection->login != nullptr && !connection->has_wished)
         pass_wish(connection,
                   stratum_feed_demand(connection->feed, pool_logins_now(connection->logins))
                       .difficulty_wished);
@@ -318,7 +318,7 @@ static void begin_work(struct pool_connection *connection, const struct upstream
     error_clear(&login->obstacle);
     login->is_new = login->is_unsuited = false;
     login->current = connection;
-    login->next = NULL;
+    login->next = nullptr;
     logins->connecting--;
     pool->connections++;
     connection->sender = login;
@@ -351,14 +351,14 @@ static void on_job(void *context, const struct upstream_job *job)
     if (connection->state == CONNECTION_RETIRED)
         return;
     const struct upstreams_options *options = logins->options;
-    bool is_old = options->is_old != NULL && options->is_old(options->context, &job->prev);
+    bool is_old = options->is_old != nullptr && options->is_old(options->context, &job->prev);
     if (pool_list_note_block(pool_of(connection), &job->prev, is_old, pool_logins_now(logins))) {
         fail(connection, UPSTREAM_NO_JOB, "pool is stuck on an old block");
         return;
     }
     bool is_first = connection->state == CONNECTION_CONNECTING;
     pool_list_note_job(logins->pools, connection->pool, job, is_first, pool_logins_now(logins));
-    if (login == NULL) { // A test has done its work.
+    if (login == nullptr) { // A test has done its work.
         pool_connection_drop(connection);
         return;
     }
@@ -446,7 +446,7 @@ static void fail(struct pool_connection *connection, enum upstream_end end, cons
     if (is_harmless)
         return;
     if (end == UPSTREAM_REFUSED) {
-        if (login != NULL)
+        if (login != nullptr)
             pool_login_refuse(login, pool, now);
         else // The pool works for other user names than that of the test.
             choice_worked(&logins->pools->choice, pool, now);
@@ -454,10 +454,10 @@ static void fail(struct pool_connection *connection, enum upstream_end end, cons
     }
     // A guest's failure must not take the pool from the owner's miners.
     bool must_wait =
-        (login != NULL && login->profile.is_guest &&
+        (login != nullptr && login->profile.is_guest &&
          pool_logins_find_owner(logins) < logins->count) ||
         pool_list_note_failure(logins->pools, pool, opened_at, is_failed_redirect, now);
-    if (login != NULL)
+    if (login != nullptr)
         note_failure(logins, login, pool, had_job, must_wait);
 }
 
@@ -473,7 +473,7 @@ static uint64_t on_share_found(void *context, const struct stratum_share *share)
     }
     uint8_t extranonce2[UPSTREAM_EXTRANONCE_MAX];
     const struct upstream_share found = foreign_work_share(share, extranonce2);
-    if (connection->client == NULL || !pool_client_submit(connection->client, &found)) {
+    if (connection->client == nullptr || !pool_client_submit(connection->client, &found)) {
         count_lost(connection, 1);
         return 0;
     }
@@ -487,7 +487,7 @@ static uint64_t on_share_found(void *context, const struct stratum_share *share)
 static void on_answered(void *context, const struct upstream_answer *answer)
 {
     struct pool_connection *connection = context;
-    bool is_rejected = answer->rejection != NULL;
+    bool is_rejected = answer->rejection != nullptr;
     connection->unanswered--;
     connection->logins->shares->unanswered--;
     count_fate(connection, 1, is_rejected);
@@ -504,7 +504,7 @@ static void on_answered(void *context, const struct upstream_answer *answer)
     // A good pool rejects a stale share, too, so that answer says nothing about the pool.
     if (is_rejected && answer->was_stale)
         return;
-    if (is_rejected && connection->sender != NULL)
+    if (is_rejected && connection->sender != nullptr)
         note_loss(connection, "rejects most shares", answer->rejection);
     measure(connection, is_rejected);
 }
@@ -516,7 +516,7 @@ static void on_answered(void *context, const struct upstream_answer *answer)
 static bool reduce_options(const struct pool_connection *connection)
 {
     struct pool_login *login = connection->login;
-    if (login == NULL || pool_of(connection)->url.is_own_pool || has_owners_password(connection))
+    if (login == nullptr || pool_of(connection)->url.is_own_pool || has_owners_password(connection))
         return false;
     enum passed_options *passed = &login->passed[connection->pool];
     enum passed_options fewest = connection->logins->has_aux_jobs ? PASSED_PAYEES : PASSED_SOLO;
@@ -545,7 +545,7 @@ static void on_ended(void *context, enum upstream_end end, const struct error *e
 void pool_connection_open_test(struct pool_logins *logins, const struct pool_route *route)
 {
     size_t first = pool_logins_find_owner(logins);
-    for (size_t i = 0; i < logins->count && logins->tests[route->pool] == NULL; i++) {
+    for (size_t i = 0; i < logins->count && logins->tests[route->pool] == nullptr; i++) {
         struct pool_login *login = logins->items[(first + i) % logins->count];
         if (((login->refusing | pool_login_forbidden(logins, login)) >> route->pool & 1) != 0)
             continue;
@@ -574,7 +574,7 @@ static void on_reconnect(void *context, uint16_t port, int64_t wait_ms)
     else if (pool->url.is_own_pool) // That node sends its miners away, so try another.
         route.url = pool->url;
     wait_ms = wait_ms < REDIRECT_WAIT_MS ? wait_ms : REDIRECT_WAIT_MS;
-    log_event(logins->options->env->log, login != NULL ? LOG_INFO : LOG_DEBUG, "upstream",
+    log_event(logins->options->env->log, login != nullptr ? LOG_INFO : LOG_DEBUG, "upstream",
               "fall-back pool asks to connect again", LOG_TEXT("pool", pool->text),
               LOG_U64("port", port != 0 ? port : connection->url.port),
               LOG_U64("wait_s", (uint64_t)wait_ms / 1000));
@@ -582,7 +582,7 @@ static void on_reconnect(void *context, uint16_t port, int64_t wait_ms)
         pool_connection_drop(connection);
     else
         connection->state = CONNECTION_LEAVING;
-    if (login == NULL) {
+    if (login == nullptr) {
         pool_connection_open_test(logins, &route);
         return;
     }
@@ -613,13 +613,13 @@ struct pool_connection *pool_connection_open(struct pool_logins *logins,
     // For the own pool, this is another node each time. It never gets the configured password.
     bool has_url =
         url->host[0] != '\0' ||
-        (whole->find_node != NULL && whole->find_node(whole->context, url->host, &url->port));
+        (whole->find_node != nullptr && whole->find_node(whole->context, url->host, &url->port));
     if (url->is_own_pool) {
         struct credentials_miner miner = names->profile.miner;
         // The other node would refuse the old form, because the address has not mined there.
         if (address_is_old_form(whole->chain, miner.address, strlen(miner.address)))
             address_encode(whole->chain, &names->profile.payout, miner.address);
-        credentials_write(NULL, &miner, &credentials);
+        credentials_write(nullptr, &miner, &credentials);
     }
     enum passed_options passed = connection->passed = names->passed[route->pool];
     double floor = pool_login_update_needs(names, pool_logins_now(logins)).difficulty_floor;
@@ -638,8 +638,8 @@ struct pool_connection *pool_connection_open(struct pool_logins *logins,
         .difficulty_min = names->profile.needs.difficulty_min,
         .difficulty_asked = fmax(names->profile.needs.difficulty_min, connection->floor_asked),
         .number = logins->connections_count};
-    connection->client = has_url ? pool_client_open(&options, &client_events, connection) : NULL;
-    if (connection->client != NULL) {
+    connection->client = has_url ? pool_client_open(&options, &client_events, connection) : nullptr;
+    if (connection->client != nullptr) {
         logins->connecting++;
         return connection;
     }
@@ -650,5 +650,5 @@ struct pool_connection *pool_connection_open(struct pool_logins *logins,
     if (pool->connections == 0)
         choice_failed(&logins->pools->choice, route->pool, pool_logins_now(logins).mono,
                       pool_logins_now(logins));
-    return NULL;
+    return nullptr;
 }

@@ -22,8 +22,8 @@ static bool read_url(const struct pool_list *list, const char *text, struct pool
 // True if the owner has put {worker} into a pattern. The default upstream-user does not count.
 static bool names_workers(const struct config *config)
 {
-    return strstr(config->upstream_password, UPSTREAM_WORKER) != NULL ||
-           (strstr(config->upstream_user, UPSTREAM_WORKER) != NULL &&
+    return strstr(config->upstream_password, UPSTREAM_WORKER) != nullptr ||
+           (strstr(config->upstream_user, UPSTREAM_WORKER) != nullptr &&
             config_layer_of(config, "upstream-user") != CONFIG_LAYER_DEFAULT);
 }
 
@@ -134,7 +134,7 @@ size_t pool_list_choose(const struct pool_list *list, const struct pool_needs *n
     // The present connection suits the login, whatever terms other connections have.
     for (size_t i = 0; i < list->count; i++) {
         if (i != needs->present &&
-            pool_list_find_lack(&list->items[i], needs, now, NULL) != STRATUM_LACKS_NOTHING)
+            pool_list_find_lack(&list->items[i], needs, now, nullptr) != STRATUM_LACKS_NOTHING)
             excluded |= 1u << i;
     }
     // A login that cannot use the chosen pool stays at its present one. Only pools before the

@@ -22,7 +22,7 @@
 
 static bool is_refused(const struct pool_login *login, struct now now)
 {
-    return login->current == NULL &&
+    return login->current == nullptr &&
            ((login->refusing != 0 && !mono_is_due(login->refusing_until, now)) ||
             !mono_is_due(login->suspended_until, now));
 }
@@ -45,7 +45,7 @@ static bool is_hopeless(const struct pool_logins *logins, const struct pool_logi
 // they will mine solo for good, so the wait lasts until the owner has been notified.
 static struct mono_time yield_at(const struct pool_logins *logins, const struct pool_login *login)
 {
-    if (login->current != NULL || pool_login_use(logins, login) != UPSTREAMS_PREFERRED)
+    if (login->current != nullptr || pool_login_use(logins, login) != UPSTREAMS_PREFERRED)
         return MONO_NEVER;
     if (is_hopeless(logins, login))
         return login->idle_since;
@@ -85,8 +85,8 @@ static void remove_login(struct pool_logins *logins, size_t i)
     pool_connection_drop(login->next);
     pool_connection_drop(login->current);
     stratum_feed_close(logins->options->stratum, login->waiting, pool_logins_now(logins));
-    for (struct pool_connection *each = logins->retired; each != NULL; each = each->next_retired)
-        each->sender = each->sender != login ? each->sender : NULL;
+    for (struct pool_connection *each = logins->retired; each != nullptr; each = each->next_retired)
+        each->sender = each->sender != login ? each->sender : nullptr;
     logins->items[i] = logins->items[--logins->count];
     free(login);
 }
@@ -97,7 +97,7 @@ void pool_logins_remove_all(struct pool_logins *logins)
         pool_connection_drop(logins->tests[i]);
     while (logins->count > 0)
         remove_login(logins, logins->count - 1);
-    for (struct pool_connection *each = logins->retired; each != NULL; each = each->next_retired)
+    for (struct pool_connection *each = logins->retired; each != nullptr; each = each->next_retired)
         each->pool = CHOICE_NONE; // Another pool may get its number.
 }
 
@@ -114,16 +114,16 @@ static struct pool_route route_to(const struct pool_logins *logins, size_t pool)
 // Connects the login to the pool that it should use. Returns false if there is none for now.
 static bool connect_login(struct pool_logins *logins, struct pool_login *login, struct now now)
 {
-    if (login->current == NULL && mono_is_due(login->refusing_until, now))
+    if (login->current == nullptr && mono_is_due(login->refusing_until, now))
         login->refusing = 0;
-    if (login->current == NULL && mono_is_due(login->suspended_until, now))
+    if (login->current == nullptr && mono_is_due(login->suspended_until, now))
         login->suspended = 0;
-    if (login->current == NULL && mono_is_due(login->unsuited_until, now))
+    if (login->current == nullptr && mono_is_due(login->unsuited_until, now))
         login->unsuitable = 0;
     if (mono_is_due(login->avoided_until, now))
         login->avoided = 0;
     size_t pool = pool_for(logins, login);
-    if (login->next != NULL && login->next->pool != pool)
+    if (login->next != nullptr && login->next->pool != pool)
         pool_connection_drop(login->next);
     if (login->redirect.pool != pool)
         login->redirect.redirects = 0;
@@ -131,8 +131,8 @@ static bool connect_login(struct pool_logins *logins, struct pool_login *login, 
         return false;
     const struct pool_connection *current = login->current;
     bool is_waiting = login->wait_pool == pool && !mono_is_due(login->wait_until, now);
-    bool is_connected = login->next != NULL || (current != NULL && current->pool == pool &&
-                                                current->state == CONNECTION_SERVING);
+    bool is_connected = login->next != nullptr || (current != nullptr && current->pool == pool &&
+                                                   current->state == CONNECTION_SERVING);
     size_t most = login->profile.is_guest ? CONNECTING_MAX / 2 : CONNECTING_MAX;
     if (is_connected || is_waiting || logins->connecting >= most)
         return true;
@@ -140,7 +140,7 @@ static bool connect_login(struct pool_logins *logins, struct pool_login *login, 
         login->redirect.redirects > 0 ? login->redirect : route_to(logins, pool);
     login->redirect.redirects = 0;
     login->next = pool_connection_open(logins, &route, login);
-    if (login->next != NULL) {
+    if (login->next != nullptr) {
         login->next->login = login;
     } else {
         pool_login_delay(login, pool, mono_after(now.mono, RETRY_MS));
@@ -177,7 +177,7 @@ static bool awaits_suitable_pool(const struct pool_logins *logins, const struct 
     for (size_t i = 0; i < logins->pools->count; i++) {
         const struct listed_pool *pool = &logins->pools->items[i];
         if ((needs.refusing >> i & 1) == 0 && pool->terms.room > 0 &&
-            pool_list_find_lack(pool, &needs, now, NULL) == STRATUM_LACKS_NOTHING)
+            pool_list_find_lack(pool, &needs, now, nullptr) == STRATUM_LACKS_NOTHING)
             return !mono_is_due(mono_after(login->idle_since, OUTAGE_MS), now);
     }
     return false;
@@ -211,7 +211,7 @@ static void handle_unserved(struct pool_logins *logins, struct pool_login *login
 // When miners without work have waited long enough.
 static struct mono_time idle_at(const struct pool_logins *logins, const struct pool_login *login)
 {
-    if (login->current != NULL)
+    if (login->current != nullptr)
         return MONO_NEVER;
     int64_t wait_ms = login->profile.is_diverted ? FIRST_MS : IDLE_MAX_MS; // these can mine solo
     return mono_after(login->idle_since, is_hopeless(logins, login) ? 0 : wait_ms);
@@ -222,10 +222,10 @@ static void serve_login(struct pool_logins *logins, struct pool_login *login, st
     const struct pool_needs needs = pool_login_needs(logins, login);
     struct pool_connection *current = login->current;
     update_yield(logins, login);
-    if (current != NULL && pool_connection_check_terms(current, &needs.miners, needs.rolled) &&
+    if (current != nullptr && pool_connection_check_terms(current, &needs.miners, needs.rolled) &&
         mono_is_due(current->renew_at, now))
         current->state = CONNECTION_LEAVING;
-    if (!connect_login(logins, login, now) && login->current == NULL)
+    if (!connect_login(logins, login, now) && login->current == nullptr)
         handle_unserved(logins, login, now);
     if (login->profile.is_diverted && mono_is_due(idle_at(logins, login), now))
         stratum_feed_end_diversion(logins->options->stratum, login->waiting, now);
@@ -236,16 +236,16 @@ static struct mono_time login_deadline(const struct pool_logins *logins,
 {
     const struct mono_time times[] = {
         login->wait_until, login->suspended_until, yield_at(logins, login), idle_at(logins, login),
-        login->current != NULL ? login->current->renew_at : login->unsuited_until};
+        login->current != nullptr ? login->current->renew_at : login->unsuited_until};
     struct mono_time next = MONO_NEVER;
     for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++)
         next = mono_is_due(times[i], now) ? next : mono_min(next, times[i]);
-    if (login->next != NULL)
+    if (login->next != nullptr)
         return next;
     const struct pool_needs needs = pool_login_needs(logins, login);
     next = mono_min(next, pool_list_deadline(logins->pools, &needs, now));
-    return login->current == NULL && login->refusing != 0 ? mono_min(next, login->refusing_until)
-                                                          : next;
+    return login->current == nullptr && login->refusing != 0 ? mono_min(next, login->refusing_until)
+                                                             : next;
 }
 
 // Returns to a better pool, or tests one, if that is due.
@@ -258,7 +258,7 @@ static void tick_choice(struct pool_logins *logins, struct now now)
         for (size_t i = 0; i < logins->count && logins->count > 1; i++) {
             struct pool_login *login = logins->items[i];
             int64_t wait_ms = (int64_t)env_random_below(logins->options->env, SPREAD_MS);
-            if (login->current != NULL)
+            if (login->current != nullptr)
                 pool_login_delay(login, logins->pools->choice.current,
                                  mono_after(now.mono, wait_ms));
         }
@@ -272,9 +272,9 @@ static void tick_choice(struct pool_logins *logins, struct now now)
 static void leave_pool(struct pool_login *login, size_t pool)
 {
     login->answers[pool] = (struct answers){.bad = 0};
-    if (login->next != NULL && login->next->pool == pool)
+    if (login->next != nullptr && login->next->pool == pool)
         pool_connection_drop(login->next);
-    if (login->current != NULL && login->current->pool == pool)
+    if (login->current != nullptr && login->current->pool == pool)
         pool_connection_drop(login->current);
 }
 
@@ -283,7 +283,7 @@ static bool serves_owner(const struct pool_logins *logins, size_t pool)
 {
     for (size_t i = 0; i < logins->count; i++) {
         const struct pool_login *login = logins->items[i];
-        if (!login->profile.is_guest && login->current != NULL && login->current->pool == pool &&
+        if (!login->profile.is_guest && login->current != nullptr && login->current->pool == pool &&
             !answers_are_losing(&login->answers[pool]))
             return true;
     }
@@ -316,7 +316,7 @@ static void give_up_pool(struct pool_logins *logins, struct pool_login *login, s
 // might never send enough of them for a verdict.
 static bool is_on_trial(const struct pool_login *login, struct now now)
 {
-    return login->current != NULL && answers_are_losing(&login->answers[login->current->pool]) &&
+    return login->current != nullptr && answers_are_losing(&login->answers[login->current->pool]) &&
            !mono_is_due(mono_after(login->current->share_at, CHOICE_SUSPEND_MS), now);
 }
 
@@ -344,7 +344,7 @@ static void on_timer(void *context, struct now now)
             serve_login(logins, login, now);
             next = mono_min(next, login_deadline(logins, login, now));
         } else if (!feed.expects_shares &&
-                   (login->current != NULL || mono_is_due(login->unsuited_until, now))) {
+                   (login->current != nullptr || mono_is_due(login->unsuited_until, now))) {
             remove_login(logins, i);
         }
         next = feed.miners == 0 ? mono_min(next, soon) : next;
@@ -352,7 +352,7 @@ static void on_timer(void *context, struct now now)
     pool_connection_free_retired(logins, false);
     // An event in this call may have set the timer to the next turn, which must not be delayed.
     if (!logins->is_woken)
-        net_timer_start(logins->timer, logins->retired != NULL ? mono_min(next, soon) : next);
+        net_timer_start(logins->timer, logins->retired != nullptr ? mono_min(next, soon) : next);
 }
 
 size_t pool_logins_count(const struct pool_logins *logins)
@@ -363,7 +363,7 @@ size_t pool_logins_count(const struct pool_logins *logins)
 // The time of the login's last share; 0 if it has sent none.
 static int64_t last_share_ms(const struct pool_login *login)
 {
-    return login->current != NULL ? login->current->share_at.ms : 0;
+    return login->current != nullptr ? login->current->share_at.ms : 0;
 }
 
 static bool make_room(struct pool_logins *logins, bool is_guest)
@@ -413,9 +413,9 @@ void pool_logins_join(struct pool_logins *logins, size_t number, struct channel_
         login->idle_since = now.mono;
     login->shares_name |= shares_name;
     stratum_needs_add(&login->profile.needs, needs);
-    if (login->current != NULL)
+    if (login->current != nullptr)
         pool_connection_check_terms(login->current, &login->profile.needs, login->rolled);
-    if (login->current == NULL)
+    if (login->current == nullptr)
         login->awaited_until = mono_after(now.mono, AWAITED_MS);
     stratum_feed_assign(logins->options->stratum, miner, pool_login_feed(login), now);
     pool_logins_wake(logins);
@@ -430,7 +430,8 @@ struct login_view pool_logins_view(const struct pool_logins *logins, size_t numb
 {
     const struct pool_login *login = logins->items[number];
     struct now now = pool_logins_now(logins);
-    struct login_view view = {.feed = pool_login_feed(login), .has_work = login->current != NULL};
+    struct login_view view = {.feed = pool_login_feed(login),
+                              .has_work = login->current != nullptr};
     view.miners = stratum_feed_view(view.feed, now).miners;
     view.group = login->profile.group;
     view.is_diverted = login->profile.is_diverted;
@@ -462,7 +463,7 @@ const char *pool_logins_obstacle(const struct pool_logins *logins, const struct 
                    "the fall-back pool refuses its user name or password."
                                     : STRATUM_STAYS "no fall-back pool has work for it at present.";
     }
-    return NULL;
+    return nullptr;
 }
 
 void pool_logins_set_use(struct pool_logins *logins, enum stratum_group group,
@@ -493,9 +494,9 @@ static void restore_aux_address(const struct pool_logins *logins, struct pool_lo
 {
     for (size_t i = 0; i < logins->pools->count; i++)
         login->passed[i] = login->passed[i] == PASSED_SOLO ? PASSED_ALL : login->passed[i];
-    if (login->next != NULL && login->next->passed == PASSED_SOLO)
+    if (login->next != nullptr && login->next->passed == PASSED_SOLO)
         pool_connection_drop(login->next);
-    if (login->current != NULL && login->current->passed == PASSED_SOLO)
+    if (login->current != nullptr && login->current->passed == PASSED_SOLO)
         pool_connection_drop(login->current);
 }
 

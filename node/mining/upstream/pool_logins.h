@@ -70,10 +70,10 @@ struct login_view {
     bool is_idle;   // it has miners, and has had no work for a minute
 };
 struct login_view pool_logins_view(const struct pool_logins *logins, size_t number);
-// Why a split gives no work to the miners that wait on this feed, as a sentence. NULL if the feed
-// does not belong to such a login.
+// Why a split gives no work to the miners that wait on this feed, as a sentence. nullptr if the
+// feed does not belong to such a login.
 const char *pool_logins_obstacle(const struct pool_logins *logins, const struct stratum_feed *feed);
-// The pool whose jobs a miner's assigned feed has; CHOICE_NONE if it has none, or is NULL.
+// The pool whose jobs a miner's assigned feed has; CHOICE_NONE if it has none, or is nullptr.
 size_t pool_logins_pool_of(const struct stratum_feed *feed, struct now now);
 
 #endif

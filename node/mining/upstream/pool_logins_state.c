@@ -8,7 +8,7 @@ struct now pool_logins_now(const struct pool_logins *logins)
 
 struct stratum_feed *pool_login_feed(const struct pool_login *login)
 {
-    return login->current != NULL ? login->current->feed : login->waiting;
+    return login->current != nullptr ? login->current->feed : login->waiting;
 }
 
 void pool_logins_schedule(struct pool_logins *logins)
@@ -42,7 +42,7 @@ struct pool_needs pool_login_needs(const struct pool_logins *logins, const struc
 {
     struct pool_needs needs = {.refusing = login->refusing | pool_login_forbidden(logins, login),
                                .present =
-                                   login->current != NULL ? login->current->pool : CHOICE_NONE};
+                                   login->current != nullptr ? login->current->pool : CHOICE_NONE};
     if (logins->is_probing &&
         stratum_feed_view(pool_login_feed(login), pool_logins_now(logins)).miners == 0)
         return needs;

@@ -35,11 +35,11 @@ enum pool_connection_state {
 struct pool_connection {
     struct pool_logins *logins;
     enum pool_connection_state state;
-    struct pool_login *login;   // NULL: a test of a better pool, or retired
-    struct pool_login *sender;  // of its shares, also after it has retired; NULL: that has ended
+    struct pool_login *login;   // nullptr: a test of a better pool, or retired
+    struct pool_login *sender;  // of its shares, also after it has retired; nullptr: that has ended
     size_t pool;                // CHOICE_NONE: retired, and the configuration has changed since
-    struct pool_client *client; // NULL: retired, and it has failed
-    struct stratum_feed *feed;  // NULL while it is connecting
+    struct pool_client *client; // nullptr: retired, and it has failed
+    struct stratum_feed *feed;  // nullptr while it is connecting
     struct pool_url url;
     struct mono_time opened_at;
     struct mono_time job_since;
@@ -75,7 +75,7 @@ struct pool_login {
     struct error obstacle; // why no pool suits them; clear if that is not why they wait
 
     struct pool_connection *current; // the miners are on its feed
-    struct stratum_feed *waiting;    // the miners' feed while `current` is NULL; never has work
+    struct stratum_feed *waiting;    // the miners' feed while `current` is nullptr; never has work
     struct mono_time idle_since;     // when it lost `current`
     struct mono_time served_until;   // without `current`, it expects a new one until then
     struct pool_connection *next;    // replaces `current` with its first job
@@ -123,7 +123,8 @@ struct pool_logins {
 
     struct pool_login *items[POOL_LOGINS_MAX];
     size_t count;
-    struct pool_connection *tests[CONFIG_LIST_MAX]; // of better pools, by number; NULL: none runs
+    struct pool_connection
+        *tests[CONFIG_LIST_MAX]; // of better pools, by number; nullptr: none runs
     struct pool_connection *retired;
     uint32_t connections_count; // since the start
     size_t connecting;
@@ -171,7 +172,7 @@ bool pool_connection_lacks_payment(const struct pool_connection *connection);
 bool pool_connection_lacks_aux(const struct pool_connection *connection);
 // A test needs a user name, and borrows that of the first login which the pool has not refused.
 void pool_connection_open_test(struct pool_logins *logins, const struct pool_route *route);
-// Connects with the credentials of the login `names`. NULL if that is not possible now: the pool
+// Connects with the credentials of the login `names`. nullptr if that is not possible now: the pool
 // has then failed.
 struct pool_connection *pool_connection_open(struct pool_logins *logins,
                                              const struct pool_route *route,

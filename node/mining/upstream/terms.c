@@ -38,7 +38,7 @@ enum stratum_lack terms_find_lack(const struct pool_terms *terms, const struct s
                                   uint32_t rolled, struct error *reason)
 {
     enum stratum_lack lack = compare(terms, needs, rolled);
-    if (reason == NULL)
+    if (reason == nullptr)
         return lack;
     switch (lack) {
     case STRATUM_LACKS_NOTHING:

@@ -16,7 +16,8 @@ struct pool_terms {
 
 struct pool_terms terms_of(const struct upstream_job *job);
 // The first need that the terms do not meet. `rolled` has the version bits that the miners roll
-// even if a pool forbids it. Unless `reason` is NULL, it receives a text that begins with "pool".
+// even if a pool forbids it. Unless `reason` is nullptr, it receives a text that begins with
+// "pool".
 enum stratum_lack terms_find_lack(const struct pool_terms *terms, const struct stratum_needs *needs,
                                   uint32_t rolled, struct error *reason);
 

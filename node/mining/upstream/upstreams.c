@@ -59,7 +59,7 @@ void upstreams_load(struct upstreams *upstreams)
 
 void upstreams_free(struct upstreams *upstreams)
 {
-    if (upstreams == NULL)
+    if (upstreams == nullptr)
         return;
     // The miners return to the own feed, and must get no job there.
     stratum_hold(upstreams->options.stratum, "stopping", now_of(upstreams));
@@ -105,7 +105,7 @@ void upstreams_set_aux_jobs(struct upstreams *upstreams, bool has_aux_jobs)
 
 static enum stratum_group group_of(const struct stratum_session_view *miner)
 {
-    return miner->aux_payout != NULL ? STRATUM_BOTH_COINS : STRATUM_ONE_COIN;
+    return miner->aux_payout != nullptr ? STRATUM_BOTH_COINS : STRATUM_ONE_COIN;
 }
 
 // Minimum difficulties with the same power of two count as equal, because a proxy has a different
@@ -176,7 +176,7 @@ static bool log_in(struct upstreams *upstreams, const struct stratum_session_vie
                                    .needs = miner->needs};
     credentials_read_miner(&wanted.miner, miner, upstreams->options.aux_chain);
     // Even beside {address}, the owner's patterns may name a payee, such as an address in doge=.
-    credentials_write(miner->is_guest ? NULL : &upstreams->pools.patterns, &wanted.miner,
+    credentials_write(miner->is_guest ? nullptr : &upstreams->pools.patterns, &wanted.miner,
                       &wanted.credentials);
     size_t number = find_shared(upstreams, miner->channel, &wanted);
     if (number == pool_logins_count(logins)) {
@@ -211,7 +211,7 @@ static bool place(struct upstreams *upstreams, struct channel_id channel, bool i
     if (!stratum_find_session(stratum, channel, now, &miner))
         return true; // The move of another miner has ended their common connection.
     if (is_exempt(is_split, miner.is_guest, miner.user_agent)) {
-        stratum_feed_assign(stratum, channel, NULL, now);
+        stratum_feed_assign(stratum, channel, nullptr, now);
         return true;
     }
     if (!stratum_is_node(miner.user_agent) && log_in(upstreams, &miner))
@@ -241,7 +241,7 @@ static void collect(void *context, const struct stratum_session_line *miner)
 {
     struct misplaced *all = context;
     bool needs_login = !is_exempt(all->is_split, miner->peer->is_guest, miner->user_agent);
-    if (miner->payee == NULL || needs_login == (miner->feed != NULL) ||
+    if (miner->payee == nullptr || needs_login == (miner->feed != nullptr) ||
         miner->is_diverted != all->are_diverted ||
         (!all->are_diverted && stratum_group_of(miner->payee) != all->group))
         return;
@@ -296,8 +296,8 @@ size_t upstreams_return_miners(struct upstreams *upstreams, enum stratum_group g
     for (size_t i = 0; i < pool_logins_count(upstreams->logins); i++) {
         struct login_view login = pool_logins_view(upstreams->logins, i);
         if (moves_with(&login, group) && (!only_unserved || !login.is_served))
-            count += stratum_feed_move(upstreams->options.stratum, login.feed, NULL, most - count,
-                                       now_of(upstreams));
+            count += stratum_feed_move(upstreams->options.stratum, login.feed, nullptr,
+                                       most - count, now_of(upstreams));
     }
     return count;
 }
@@ -412,7 +412,8 @@ const char *upstreams_url_of(const struct upstreams *upstreams,
                              const struct stratum_session_view *miner)
 {
     size_t pool = pool_logins_pool_of(miner->feed, now_of(upstreams));
-    return pool != CHOICE_NONE && !miner->has_own_jobs ? upstreams->pools.items[pool].text : NULL;
+    return pool != CHOICE_NONE && !miner->has_own_jobs ? upstreams->pools.items[pool].text
+                                                       : nullptr;
 }
 
 const char *upstreams_split_obstacle(const struct upstreams *upstreams,
@@ -420,12 +421,12 @@ const char *upstreams_split_obstacle(const struct upstreams *upstreams,
 {
     if (!pool_logins_is_split(upstreams->logins, group_of(miner)) || !miner->is_authorized ||
         miner->is_diverted)
-        return NULL;
-    if (miner->split_obstacle != NULL)
+        return nullptr;
+    if (miner->split_obstacle != nullptr)
         return miner->split_obstacle;
     if (stratum_is_node(miner->user_agent))
         return STRATUM_STAYS "it is another node, whose work could return to itself.";
-    if (miner->feed == NULL && pool_logins_count(upstreams->logins) == POOL_LOGINS_MAX)
+    if (miner->feed == nullptr && pool_logins_count(upstreams->logins) == POOL_LOGINS_MAX)
         return STRATUM_STAYS "the node has the maximum of 1024 logins at fall-back pools.";
     return pool_logins_obstacle(upstreams->logins, miner->feed);
 }

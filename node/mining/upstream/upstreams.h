@@ -27,11 +27,11 @@ struct upstreams_options {
     struct store *store;
     struct efficiency_tally *efficiency; // counts the pools' answers to the owner's miners
     const struct chain_params *chain;    // of the pool
-    const struct aux_chain *aux_chain;   // of the pool; NULL: no merged mining
+    const struct aux_chain *aux_chain;   // of the pool; nullptr: no merged mining
     // Finds a node of the same pool that serves miners, for the URL "pool". `host` has room for 46
-    // characters. False if there is none. NULL: not available.
+    // characters. False if there is none. nullptr: not available.
     bool (*find_node)(void *context, char *host, uint16_t *port);
-    // True if the node's own chain has two blocks on top of this one. May be NULL.
+    // True if the node's own chain has two blocks on top of this one. May be nullptr.
     bool (*is_old)(void *context, const struct hash256 *block);
     void *context;
 };
@@ -44,7 +44,7 @@ struct upstreams *upstreams_new(const struct upstreams_options *options, upstrea
                                 void *context);
 // Loads the extranonce2 size that the pool offered last. Call it before miners connect.
 void upstreams_load(struct upstreams *upstreams);
-// Ends all connections at once. Call it just before stratum_free. Accepts NULL.
+// Ends all connections at once. Call it just before stratum_free. Accepts nullptr.
 void upstreams_free(struct upstreams *upstreams);
 // False if the configuration names no pool: there is no fall-back.
 bool upstreams_is_configured(const struct upstreams *upstreams);
@@ -136,10 +136,10 @@ bool upstreams_is_own_pool(const struct upstreams *upstreams);
 bool upstreams_lack_proof(const struct upstreams *upstreams);
 // True if one of the owner's miners was lately disconnected because no further login is allowed.
 bool upstreams_is_full(const struct upstreams *upstreams);
-// The URL of the pool that a miner works for; NULL if there is none.
+// The URL of the pool that a miner works for; nullptr if there is none.
 const char *upstreams_url_of(const struct upstreams *upstreams,
                              const struct stratum_session_view *miner);
-// Why the split leaves this miner with the node's own work, in sentences; else NULL.
+// Why the split leaves this miner with the node's own work, in sentences; else nullptr.
 const char *upstreams_split_obstacle(const struct upstreams *upstreams,
                                      const struct stratum_session_view *miner);
 

@@ -7,7 +7,7 @@ enum mint_result daemon_mint(struct sharechain *chain, struct mint_spec spec,
     // The status reads the pool's targets from the mint, so they come from a good header.
     const struct header_chain *headers = sharechain_headers(chain);
     const struct header_node *good = header_chain_find(headers, &block_template->prev);
-    if (good == NULL)
+    if (good == nullptr)
         good = header_chain_best(headers);
     spec.prev = good->id;
     spec.coinbase_value = good->child_subsidy;

@@ -28,7 +28,7 @@ static struct address_part *part_get(struct address_parts *parts, const struct s
 {
     uint64_t key = map_number_of(parts->parts, script->bytes, script->size);
     struct address_part *part = map_find_number(parts->parts, key);
-    if (part == NULL) {
+    if (part == nullptr) {
         part = memory_new(1, sizeof(*part));
         part->key = key;
         map_set_number(parts->parts, key, part);
@@ -100,16 +100,16 @@ void address_parts_update(struct address_parts *parts, const struct env *env,
 void address_parts_clear(struct address_parts *parts)
 {
     map_free_with_values(parts->parts);
-    *parts = (struct address_parts){.parts = NULL};
+    *parts = (struct address_parts){.parts = nullptr};
 }
 
 double address_parts_get(const struct address_parts *parts, const struct script *script)
 {
-    if (parts->parts == NULL)
+    if (parts->parts == nullptr)
         return 0;
     uint64_t key = map_number_of(parts->parts, script->bytes, script->size);
     const struct address_part *part = map_find_number(parts->parts, key);
-    return part == NULL ? 0 : fmax(part->of_window, part->of_recent);
+    return part == nullptr ? 0 : fmax(part->of_window, part->of_recent);
 }
 
 static double hashes_for(const struct u256 *target)

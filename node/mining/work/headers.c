@@ -61,11 +61,11 @@ static void use_new_tip(struct node_work *work)
         header_chain_find(sharechain_headers(work->core->sharechain), &work->new_tip);
     memset(&work->new_tip, 0, sizeof(work->new_tip));
     struct coin_sources *sources = &work->coins[COIN_OWN].sources;
-    if (tip == NULL || sources->own == NULL || tip->height < sources->own->height ||
+    if (tip == nullptr || sources->own == nullptr || tip->height < sources->own->height ||
         sources->seeks_peers || are_rules_in_doubt(sources, tip))
         return;
     struct block_template *empty = make_empty(work, tip);
-    if (empty == NULL)
+    if (empty == nullptr)
         return;
     log_event(work->core->log, LOG_DEBUG, "work",
               "new tip: empty block until the daemon's template", LOG_I64("height", empty->height));
@@ -110,9 +110,9 @@ static bool is_on_other_chain(struct node_work *work)
     struct coin_sources *sources = &work->coins[COIN_OWN].sources;
     if (work->core->pool->chain->fast_time == 0)
         return true;
-    if (sources->own == NULL || !hash_equal(&sources->own->prev, &work->fetched_tip))
+    if (sources->own == nullptr || !hash_equal(&sources->own->prev, &work->fetched_tip))
         return false;
-    agreement_judge(&sources->agreement, work->core, NULL, sources->own);
+    agreement_judge(&sources->agreement, work->core, nullptr, sources->own);
     return sources->agreement.state != AGREEMENT_DIFFERS;
 }
 
@@ -179,10 +179,10 @@ void work_headers_finished(void *context, const struct hash256 *tip, enum header
                   LOG_U64("anchor_height", work->core->pool->anchor_height),
                   LOG_TEXT("what_to_do", "the daemon runs another chain than the one in the pool "
                                          "file; correct one of them"));
-    if (result == HEADERS_NO_ANCHOR && work->mint == NULL)
+    if (result == HEADERS_NO_ANCHOR && work->mint == nullptr)
         work->facts.no_jobs = "the full node has another chain than the one in the pool file";
     use_new_tip(work);
-    if (work->block_template == NULL || result == HEADERS_NO_ANCHOR)
+    if (work->block_template == nullptr || result == HEADERS_NO_ANCHOR)
         return;
     const struct hash256 *prev = &work->block_template->prev;
     if (hash_equal(&work->prev, prev))

@@ -43,7 +43,7 @@ static bool floods_regtest(const struct chain_params *chain, const struct mint *
 struct payee jobs_payee(const struct node_workbase *base, const struct payee *payee)
 {
     struct payee paid = *payee;
-    if (base->aux_template == NULL)
+    if (base->aux_template == nullptr)
         paid.aux = (struct script){};
     return paid;
 }
@@ -65,7 +65,7 @@ bool jobs_commitment(struct node_work *work, const struct stratum_job_request *r
     const struct node_workbase *base = request->owner;
     const struct mint *mint = base->mint;
     struct share_info info;
-    if (base->aux_template == NULL && stratum_group_of(request->payee) == STRATUM_BOTH_COINS &&
+    if (base->aux_template == nullptr && stratum_group_of(request->payee) == STRATUM_BOTH_COINS &&
         work_refuses_both_coins(work)) {
         merged_log_refusal(work->merged);
         return false;

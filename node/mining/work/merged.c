@@ -12,12 +12,12 @@
 static void forget_template(struct node_merged *merged)
 {
     block_template_release(merged->block_template);
-    merged->block_template = NULL;
+    merged->block_template = nullptr;
 }
 
 void merged_await(struct node_merged *merged)
 {
-    if (merged->core->pool->aux_chain != NULL)
+    if (merged->core->pool->aux_chain != nullptr)
         merged->awaited_until = mono_after(net_loop_now(merged->core->loop).mono, AWAITED_MS);
 }
 
@@ -25,7 +25,7 @@ bool merged_open(struct node_merged *merged, struct error *error)
 {
     const struct aux_chain *aux = merged->core->pool->aux_chain;
     bool is_named = daemons_are_named(merged->daemons);
-    if (aux == NULL)
+    if (aux == nullptr)
         return !is_named ||
                error_set(error,
                          "aux-daemon: this pool has no auxiliary chain; remove the setting, or "
@@ -56,7 +56,7 @@ void merged_set_template(struct node_merged *merged, struct block_template *bloc
                          bool is_new_block)
 {
     forget_template(merged);
-    if (block_template == NULL)
+    if (block_template == nullptr)
         return;
     merged->block_template = block_template_hold(block_template);
     if (!is_new_block)
@@ -73,7 +73,7 @@ void merged_set_template(struct node_merged *merged, struct block_template *bloc
 bool merged_work(struct node_merged *merged, struct aux_work *aux)
 {
     const struct block_template *block_template = merged->block_template;
-    if (block_template == NULL)
+    if (block_template == nullptr)
         return false;
     if (block_template->branch.count > AUX_BRANCH_MAX) {
         if (log_take_turn(&merged->log_again_at, net_loop_now(merged->core->loop)))
@@ -97,7 +97,7 @@ bool merged_work(struct node_merged *merged, struct aux_work *aux)
 void merged_serve(struct node_merged *merged, const struct block_template *block_template,
                   struct stratum_work *work)
 {
-    if (block_template == NULL)
+    if (block_template == nullptr)
         return;
     bool is_good = target_expand(block_template->bits, &work->aux_target);
     assert(is_good); // every template has valid bits

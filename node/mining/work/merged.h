@@ -20,7 +20,7 @@ struct node_merged {
     struct swarm *swarm;
     struct node_daemons *daemons; // of the auxiliary chain
     // State
-    struct block_template *block_template; // the chosen one; NULL: none
+    struct block_template *block_template; // the chosen one; nullptr: none
     // Until then, a borrower's first work waits for the loan of this coin.
     struct mono_time awaited_until;
     struct hash256 served;   // tip of the auxiliary chain in the newest work
@@ -35,7 +35,7 @@ bool merged_open(struct node_merged *merged, struct error *error);
 void merged_continue(struct node_merged *merged, struct block_template *block_template);
 void merged_close(struct node_merged *merged);
 
-// Keeps the template that the plan has chosen; NULL: none.
+// Keeps the template that the plan has chosen; nullptr: none.
 void merged_set_template(struct node_merged *merged, struct block_template *block_template,
                          bool is_new_block);
 
@@ -48,7 +48,7 @@ void merged_block_arrived(struct node_merged *merged, const struct hash256 *shar
 void merged_await(struct node_merged *merged);
 // The auxiliary block's data for new shares. False without a template.
 bool merged_work(struct node_merged *merged, struct aux_work *aux);
-// Sets the auxiliary fields of the miners' work from this template, which may be NULL.
+// Sets the auxiliary fields of the miners' work from this template, which may be nullptr.
 void merged_serve(struct node_merged *merged, const struct block_template *block_template,
                   struct stratum_work *work);
 // Logs that a miner is disconnected for lack of a template, once a minute at most.

@@ -16,7 +16,7 @@ static void write_prefix(const struct chain_params *chain, const struct node_wor
         .height = mint->height,
         .outputs = &output,
         .outputs_count = 1,
-        .witness_commitment = mint->has_witness ? &mint->witness_commitment : NULL,
+        .witness_commitment = mint->has_witness ? &mint->witness_commitment : nullptr,
         .is_solo = true,
         .is_final = chain->fast_time != 0, // valid whenever the daemon changes to fast blocks
     };

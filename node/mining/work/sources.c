@@ -15,7 +15,7 @@ void sources_open(struct coin_sources *sources)
 void sources_drop_own(struct coin_sources *sources)
 {
     block_template_release(sources->own);
-    sources->own = NULL;
+    sources->own = nullptr;
 }
 
 void sources_template_changed(void *context, struct block_template *block_template,
@@ -44,7 +44,7 @@ bool sources_continue(struct coin_sources *sources, struct block_template *block
         borrower_continue(sources->borrower, daemons->coin, block_template);
         return true;
     }
-    if (block_template == NULL)
+    if (block_template == nullptr)
         return false;
     backend_continue(daemons->backend, block_template);
     sources_template_changed(sources, block_template, false);
@@ -55,9 +55,9 @@ static enum daemon_offer look_at_daemons(struct coin_sources *sources, struct no
 {
     struct node_daemons *daemons = sources->daemons;
     bool is_expired = error_is_set(&sources->expiry);
-    if (sources->own == NULL && (is_expired || daemons_fail(daemons)))
+    if (sources->own == nullptr && (is_expired || daemons_fail(daemons)))
         return DAEMON_OFFER_NONE;
-    if (sources->own == NULL)
+    if (sources->own == nullptr)
         return mono_is_due(sources->starting_until, now) ? DAEMON_OFFER_SLOW
                                                          : DAEMON_OFFER_STARTING;
     if (is_expired)
@@ -70,7 +70,7 @@ static enum daemon_offer look_at_daemons(struct coin_sources *sources, struct no
         .backend = daemons->backend,
         .coin = daemons->coin,
         .block_template = sources->own,
-        .is_tip_handed = blocks_handed_find(sources->handed, &sources->own->prev) != NULL,
+        .is_tip_handed = blocks_handed_find(sources->handed, &sources->own->prev) != nullptr,
         .tip_time_s = backend_tip_time(daemons->backend, &sources->own->prev)};
     int64_t slow_height = sources->agreement.slow_height;
     if (sources->agreement.state == AGREEMENT_DIFFERS) // Headers measure no chain of other rules.
@@ -93,18 +93,18 @@ static enum peers_offer look_at_peers(const struct coin_sources *sources, struct
     const struct block_template *lent = borrower_template(sources->borrower, coin);
     if (!borrower_is_allowed(sources->borrower, coin))
         return PEERS_OFFER_FORBIDDEN;
-    if (lent == NULL)
+    if (lent == nullptr)
         return sources->seeks_peers && mono_is_due(sources->untried_until, now)
                    ? PEERS_OFFER_NONE
                    : PEERS_OFFER_UNTRIED;
-    return sources->own != NULL && lent->height <= sources->own->height ? PEERS_OFFER_LEVEL
-                                                                        : PEERS_OFFER_AHEAD;
+    return sources->own != nullptr && lent->height <= sources->own->height ? PEERS_OFFER_LEVEL
+                                                                           : PEERS_OFFER_AHEAD;
 }
 
 struct coin_facts sources_look(struct coin_sources *sources, struct now now)
 {
     const struct chain_behind *behind = &sources->daemons->behind;
-    if (sources->own != NULL && sources->daemons->coin == COIN_OWN)
+    if (sources->own != nullptr && sources->daemons->coin == COIN_OWN)
         agreement_judge(&sources->agreement, sources->daemons->core, sources->daemons->backend,
                         sources->own);
     else if (sources->agreement.is_slow_on_u)
@@ -114,7 +114,7 @@ struct coin_facts sources_look(struct coin_sources *sources, struct now now)
         .daemon = daemon,
         .peers = look_at_peers(sources, now),
         .is_forked = behind->is_on_fork,
-        .is_outdated = sources->own != NULL && backend_is_outdated(sources->daemons->backend),
+        .is_outdated = sources->own != nullptr && backend_is_outdated(sources->daemons->backend),
         .is_stalled = behind->is_stalled,
         .is_still = behind->is_still,
         .has_late_blocks = sources->books->efficiency.coins[sources->daemons->coin].is_daemon_late,

@@ -18,7 +18,7 @@ struct coin_sources {
     const struct books *books;
     const struct blocks_handed *handed;
     // State
-    struct block_template *own; // the daemons' newest, or a provisional one; NULL: none
+    struct block_template *own; // the daemons' newest, or a provisional one; nullptr: none
     bool is_new_block;          // the daemons have reported a block since the last sources_follow
     bool has_failed_since;      // all daemons have failed since `own` came
     struct error expiry;        // why `own` has expired; empty if it has not
@@ -44,7 +44,7 @@ bool sources_continue(struct coin_sources *sources, struct block_template *block
 // Call sources_look before plan_choose and sources_follow after it, at each turn of the loop.
 struct coin_facts sources_look(struct coin_sources *sources, struct now now);
 struct chosen_template {
-    struct block_template *block_template; // borrowed; NULL: none
+    struct block_template *block_template; // borrowed; nullptr: none
     bool is_new_block;                     // its daemon has reported it as that of a new block
 };
 struct chosen_template sources_follow(struct coin_sources *sources, const struct coin_plan *plan,

@@ -67,7 +67,7 @@ uint8_t surge_job_shift(const struct surge *surge, const struct u256 *grain_targ
 bool surge_wants_job(const struct surge *surge, const struct mint *mint, uint32_t tip_height,
                      struct mono_time now)
 {
-    return mint == NULL || tip_height + 1 != mint->info.link_height ||
+    return mint == nullptr || tip_height + 1 != mint->info.link_height ||
            !surge_is_on(surge, mint, now);
 }
 

@@ -37,7 +37,7 @@ uint8_t surge_job_shift(const struct surge *surge, const struct u256 *grain_targ
                         struct mono_time now);
 // Whether a new best link of this height calls for new jobs at once. In a surge, competing links
 // would otherwise replace jobs faster than devices begin them. `mint` is that of the newest jobs,
-// or NULL.
+// or nullptr.
 bool surge_wants_job(const struct surge *surge, const struct mint *mint, uint32_t tip_height,
                      struct mono_time now);
 // The time until a job of this mint is replaced even without a new link or block: `usual_ms`, or

@@ -46,11 +46,12 @@ static void announce_block(struct node_work *work)
 
 static void set_template(struct node_work *work, struct block_template *next, bool is_new_block)
 {
-    if (work->block_template == NULL && work->mint == NULL && block_template_is_borrowed(next))
+    if (work->block_template == nullptr && work->mint == nullptr &&
+        block_template_is_borrowed(next))
         merged_await(work->merged);
     block_template_release(work->block_template);
-    work->block_template = next == NULL ? NULL : block_template_hold(next);
-    if (next == NULL || next->is_provisional)
+    work->block_template = next == nullptr ? nullptr : block_template_hold(next);
+    if (next == nullptr || next->is_provisional)
         return;
     work->is_template_new = true;
     core_publish(work->core, &(struct event){.kind = EVENT_TEMPLATE, .is_new_block = is_new_block});
@@ -96,9 +97,9 @@ static bool follow_coin(struct node_work *work, enum coin coin, struct now now)
     struct block_template *next = chosen.block_template;
     if (next == before)
         return false;
-    if (next == NULL)
+    if (next == nullptr)
         log_loss(work, coin, before);
-    bool has_both = before != NULL && next != NULL;
+    bool has_both = before != nullptr && next != nullptr;
     bool is_same_source = has_both && hash_equal(&before->lender, &next->lender);
     // A daemon compares a template with its own last one only.
     bool is_new_block = !has_both || !hash_equal(&before->prev, &next->prev) ||
@@ -124,13 +125,13 @@ static void report_daemon_tip(const struct node_work *work)
 {
     static const struct hash256 unknown;
     const struct coin_sources *sources = &work->coins[COIN_OWN].sources;
-    const struct hash256 *tip = sources->own != NULL ? &sources->own->prev : &unknown;
-    swarm_daemon_tip(work->swarm, sources->seeks_peers ? NULL : tip);
+    const struct hash256 *tip = sources->own != nullptr ? &sources->own->prev : &unknown;
+    swarm_daemon_tip(work->swarm, sources->seeks_peers ? nullptr : tip);
 }
 
 bool work_awaits_aux(const struct node_work *work)
 {
-    return work->merged->block_template == NULL &&
+    return work->merged->block_template == nullptr &&
            (work->facts.coins[COIN_AUX].daemon == DAEMON_OFFER_STARTING ||
             !mono_is_due(work->merged->awaited_until, net_loop_now(work->core->loop)));
 }
@@ -141,7 +142,7 @@ static void require_aux(struct node_work *work, struct now now)
     const struct backend *backend = work->coins[COIN_AUX].daemons.backend;
     const struct stratum_aux_miners miners = stratum_aux_miners(work->stratum, now);
     bool may_require =
-        backend != NULL && work->core->config->aux_required && !work_awaits_aux(work);
+        backend != nullptr && work->core->config->aux_required && !work_awaits_aux(work);
     bool is_for_owner = may_require && (work->facts.has_had_aux_daemon ||
                                         !backend_is_only_sought(backend) || miners.is_wanted);
     work->is_aux_for_guests = may_require && !is_for_owner && miners.is_wanted_by_guest;
@@ -162,7 +163,7 @@ void work_follow_sources(struct node_work *work)
     if (!plan_moves_alike(&before, &work->plan))
         work_want(work);
     bool has_sought = own->seeks_peers;
-    bool has_new_tip = follow_coin(work, COIN_OWN, now) && own->own != NULL;
+    bool has_new_tip = follow_coin(work, COIN_OWN, now) && own->own != nullptr;
     if (has_new_tip || has_sought != own->seeks_peers)
         report_daemon_tip(work);
     follow_coin(work, COIN_AUX, now);

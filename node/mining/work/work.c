@@ -31,7 +31,7 @@
 
 bool work_is_alone(const struct node_work *work)
 {
-    return work->mint != NULL && work->mint->is_alone && !hash_is_zero(&work->prev);
+    return work->mint != nullptr && work->mint->is_alone && !hash_is_zero(&work->prev);
 }
 
 bool work_disagrees(const struct node_work *work)
@@ -55,7 +55,7 @@ void work_open(struct node_work *work)
 {
     work->stale_since = MONO_NEVER;
     work->timer = net_timer_new(work->core->loop, on_timer, work);
-    work->facts_timer = net_timer_new(work->core->loop, NULL, NULL);
+    work->facts_timer = net_timer_new(work->core->loop, nullptr, nullptr);
     work->facts.pools = feeds_offer(work->feeds);
     work->plan = plan_choose(&work->facts);
     feeds_follow(work->feeds, &work->plan);
@@ -81,8 +81,9 @@ void work_want(struct node_work *work)
 bool work_waits_for_parser(const struct node_work *work)
 {
     const struct backend *backend = work->coins[COIN_OWN].daemons.backend;
-    return work->block_template != NULL && work->block_template->is_provisional &&
-           backend != NULL && backend_is_parsing(backend) && net_loop_cores(work->core->loop) == 1;
+    return work->block_template != nullptr && work->block_template->is_provisional &&
+           backend != nullptr && backend_is_parsing(backend) &&
+           net_loop_cores(work->core->loop) == 1;
 }
 
 // A found block that is also a link needs no new job yet: a job on that link would still build on
@@ -111,7 +112,7 @@ void work_released(void *, void *owner)
 
 const char *work_drain_reason(const struct node_work *work)
 {
-    return work->facts.is_drained ? work->plan.text : NULL;
+    return work->facts.is_drained ? work->plan.text : nullptr;
 }
 
 bool work_refuses_both_coins(const struct node_work *work)
@@ -183,8 +184,8 @@ static struct node_workbase *work_new(const struct node_work *work, struct mint 
     name_daemon(base, &work->coins[COIN_AUX].daemons, base->aux_template);
     if (!base->prefix.failed)
         return base;
-    work_released(NULL, base);
-    return NULL;
+    work_released(nullptr, base);
+    return nullptr;
 }
 
 // Work is tried every second and may fail and succeed in turn, so the message appears once a
@@ -225,9 +226,9 @@ static void fetch_daemon_header(struct node_work *work, struct now now)
     // During a loan, only that header can show that the daemon is not behind.
     bool is_needed = own == work->block_template || offer == DAEMON_OFFER_MAYBE_BEHIND ||
                      offer == DAEMON_OFFER_BEHIND;
-    if (own == NULL || !is_needed || work->is_fetching_headers)
+    if (own == nullptr || !is_needed || work->is_fetching_headers)
         return;
-    if (header_chain_find(sharechain_headers(work->core->sharechain), &own->prev) == NULL &&
+    if (header_chain_find(sharechain_headers(work->core->sharechain), &own->prev) == nullptr &&
         !hash_equal(&own->prev, &sources->agreement.refused_tip))
         work_fetch_now_and_then(work, &work->daemon_header, &own->prev, now);
 }
@@ -251,7 +252,7 @@ static struct mint *make_mint(struct node_work *work, bool wants_aux, bool *lack
     if (wants_aux && merged_work(work->merged, &aux_work))
         spec.aux_work = &aux_work;
     memcpy(spec.node_tag, swarm_node_tag(work->swarm), sizeof(spec.node_tag));
-    struct mint *mint = NULL;
+    struct mint *mint = nullptr;
     enum mint_result result = work_disagrees(work)
                                   ? daemon_mint(work->core->sharechain, spec, block_template, &mint)
                                   : sharechain_mint(work->core->sharechain, &spec, &mint);
@@ -312,14 +313,14 @@ struct node_workbase *work_draft(struct node_work *work, enum coin coin)
     // If the daemon gets blocks late, seeks_peers stays set even while its templates are used.
     bool uses_daemon = !plan->seeks_peers || (plan->source == WORK_SOURCE_DAEMON &&
                                               plan_has_late_blocks(&work->facts.coins[coin]));
-    if (work->block_template == NULL || work->block_template->is_provisional || !uses_daemon)
-        return NULL;
+    if (work->block_template == nullptr || work->block_template->is_provisional || !uses_daemon)
+        return nullptr;
     bool ignored; // The facts describe the jobs of miners, and a draft is none.
     struct mint *mint =
         make_mint(work, coin == COIN_AUX || work->plan.coins[COIN_AUX].is_mined, &ignored);
-    bool is_usable = mint != NULL && template_agrees(work, mint) &&
+    bool is_usable = mint != nullptr && template_agrees(work, mint) &&
                      (coin != COIN_AUX || mint->aux_work.height > 0);
-    struct node_workbase *base = is_usable ? work_new(work, mint) : NULL;
+    struct node_workbase *base = is_usable ? work_new(work, mint) : nullptr;
     mint_release(mint);
     return base;
 }
@@ -356,7 +357,8 @@ static void serve(struct node_work *work, struct node_workbase *base)
     bool is_good = target_expand(block_template->bits, &network_target);
     assert(is_good); // the bits of every template are a valid target
     // Compared with the last work served, also before a pause: shares on it are still valid.
-    bool is_new_block = work->mint == NULL || !hash_equal(&work->mint->prev, &block_template->prev);
+    bool is_new_block =
+        work->mint == nullptr || !hash_equal(&work->mint->prev, &block_template->prev);
     struct stratum_work stratum_work = {
         .prev = block_template->prev,
         .height = block_template->height,
@@ -385,7 +387,7 @@ static void serve(struct node_work *work, struct node_workbase *base)
     work->mint = mint_hold(mint);
     const struct trace_block tip = {COIN_OWN, block_template->prev, block_template->height - 1,
                                     work_template_source(block_template)};
-    stopwatch_work_made(work->stopwatch, is_new_block ? &tip : NULL);
+    stopwatch_work_made(work->stopwatch, is_new_block ? &tip : nullptr);
     stratum_set_work(work->stratum, &stratum_work, net_loop_now(work->core->loop));
     core_publish(work->core,
                  &(struct event){.kind = EVENT_JOB, .job = mint, .is_new_block = is_new_block});
@@ -399,7 +401,7 @@ static bool begins_with_nothing(const struct node_work *work)
 {
     const struct config *config = work->core->config;
     bool may_borrow_soon = config_borrows(config) && config->seed.count > 0;
-    return work->block_template == NULL && config->daemon.urls.count == 0 && !may_borrow_soon &&
+    return work->block_template == nullptr && config->daemon.urls.count == 0 && !may_borrow_soon &&
            config_setup_needs_no_daemon(config) && swarm_is_newcomer(work->swarm);
 }
 
@@ -417,35 +419,35 @@ static void look_at_node(struct node_work *work)
     facts->is_disk_full = pending >= STORE_PENDING_MAX;
     facts->is_built_in = work->core->is_built_in;
     bool is_synced = swarm_is_synced(work->swarm);
-    facts->not_synced = is_synced ? NULL : swarm_problem(work->swarm).text;
-    assert(is_synced || facts->not_synced != NULL);
+    facts->not_synced = is_synced ? nullptr : swarm_problem(work->swarm).text;
+    assert(is_synced || facts->not_synced != nullptr);
     facts->is_sync_long =
         !is_synced && (swarm_lacks_many_links(work->swarm) || begins_with_nothing(work));
     facts->wrong_clock =
         clock_refuses_work(work->clock, work->block_template, facts->is_built_in && !is_synced);
 }
 
-// Tries to make the workbase that the plan calls for, ignoring the last failure. NULL if there is
-// none. Only an attempt shows whether jobs can be made, so this updates the facts `no_jobs` and
+// Tries to make the workbase that the plan calls for, ignoring the last failure. nullptr if there
+// is none. Only an attempt shows whether jobs can be made, so this updates the facts `no_jobs` and
 // `lacks_window`.
 static struct node_workbase *try_plan(struct node_work *work)
 {
     struct work_facts hoped = work->facts;
-    hoped.no_jobs = NULL;
+    hoped.no_jobs = nullptr;
     hoped.lacks_window = false;
     const struct work_plan plan = plan_choose(&hoped);
-    struct node_workbase *base = NULL;
-    struct mint *mint = NULL;
-    if (plan.jobs != WORK_JOBS_NONE && (work->mint != NULL || !work_awaits_aux(work)))
+    struct node_workbase *base = nullptr;
+    struct mint *mint = nullptr;
+    if (plan.jobs != WORK_JOBS_NONE && (work->mint != nullptr || !work_awaits_aux(work)))
         mint = make_mint(work, plan.coins[COIN_AUX].is_mined, &work->facts.lacks_window);
-    if (mint != NULL && template_agrees(work, mint))
+    if (mint != nullptr && template_agrees(work, mint))
         base = work_new(work, mint);
-    else if (mint != NULL)
+    else if (mint != nullptr)
         wait_for_template(work, mint);
     mint_release(mint);
-    if (base != NULL || plan.jobs == WORK_JOBS_NONE)
-        work->facts.no_jobs = NULL;
-    else if (work->facts.no_jobs == NULL && hash_is_zero(&work->prev))
+    if (base != nullptr || plan.jobs == WORK_JOBS_NONE)
+        work->facts.no_jobs = nullptr;
+    else if (work->facts.no_jobs == nullptr && hash_is_zero(&work->prev))
         work->facts.no_jobs = "preparing the first work";
     return base;
 }
@@ -510,11 +512,11 @@ void work_make(struct node_work *work)
     feeds_follow(work->feeds, &work->plan);
     // The template has just expired, so miners have already spent this long on work that no daemon
     // confirmed. That time counts towards their wait for a fall-back pool.
-    if (work->block_template == NULL && !hash_is_zero(&work->prev))
+    if (work->block_template == nullptr && !hash_is_zero(&work->prev))
         feeds_count_lost_time(work->feeds, daemons_unsafe_after_ms(work->core->config));
     if (work->plan.jobs == WORK_JOBS_NONE)
         memset(&work->prev, 0, sizeof(work->prev));
-    if (base == NULL)
+    if (base == nullptr)
         return;
     serve(work, base);
     int64_t age_max_ms = work->facts.lacks_window ? WINDOW_RETRY_MS : WORK_AGE_MAX_MS;

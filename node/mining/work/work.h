@@ -31,10 +31,10 @@ struct swarm;
 struct node_workbase {
     struct mint *mint;
     struct block_template *block_template;
-    struct block_template *aux_template; // of the auxiliary chain; NULL: none
+    struct block_template *aux_template; // of the auxiliary chain; nullptr: none
     struct buffer prefix;     // of the coinbase; if mint->is_solo, each miner has its own
     struct hash256 solo_salt; // random, so that the solo coinbases of two works differ
-    const char *solo_text;    // as plan_solo_text; NULL after a live upgrade
+    const char *solo_text;    // as plan_solo_text; nullptr after a live upgrade
     // The daemons that sent the templates; empty for a borrowed one, and after a live upgrade.
     char daemons[COINS_COUNT][PROPOSAL_URL_SIZE];
 };
@@ -59,10 +59,10 @@ struct node_work {
     struct work_plan plan;  // chosen from `facts`
     bool is_aux_for_guests; // only guests have made facts.is_aux_required true
     struct net_timer *facts_timer;
-    struct block_template *block_template; // the chosen one; NULL: none
+    struct block_template *block_template; // the chosen one; nullptr: none
     bool is_template_new;                  // no work has been served on it
     struct hash256 new_tip;     // the daemon's tip, while its header is fetched; zero: none
-    struct mint *mint;          // the newest; NULL before the first
+    struct mint *mint;          // the newest; nullptr before the first
     struct address_parts parts; // the fraction of the pool that each address has (grain_shift.h)
     struct surge surge;
     // Previous block of the work that is served; zero: none is served
@@ -124,7 +124,7 @@ bool work_awaits_aux(const struct node_work *work);
 // Creates new work from the newest template and the best link, or logs why it cannot.
 void work_make(struct node_work *work);
 // Creates work as work_make does, without serving it, also while its blocks are refused. It has a
-// block of this coin, on a template of a daemon. NULL if there is none now; else free it with
+// block of this coin, on a template of a daemon. nullptr if there is none now; else free it with
 // work_released.
 struct node_workbase *work_draft(struct node_work *work, enum coin coin);
 enum trace_source work_template_source(const struct block_template *block_template);
@@ -143,7 +143,7 @@ void work_set_resting(struct node_work *work, bool is_resting);
 void work_set_doubts(struct node_work *work, bool is_in_doubt, bool has_old_tips);
 // Continues a drain that began before a live upgrade.
 void work_stay_drained(struct node_work *work);
-// The drain as the reason why no miner is served; NULL if the node is not drained.
+// The drain as the reason why no miner is served; nullptr if the node is not drained.
 const char *work_drain_reason(const struct node_work *work);
 void work_clear_base(struct node_workbase *base);
 // Clears and frees a struct node_workbase.

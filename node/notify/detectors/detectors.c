@@ -30,7 +30,7 @@ struct detectors *detectors_new(const struct env *env, notify_happened *happened
 
 void detectors_free(struct detectors *detectors)
 {
-    if (detectors == NULL)
+    if (detectors == nullptr)
         return;
     detector_workers_free(detectors->workers);
     detector_money_free(detectors->money);

@@ -78,7 +78,7 @@ struct detector_money *detector_money_new(const struct env *env, notify_happened
 
 void detector_money_free(struct detector_money *detector)
 {
-    if (detector == NULL)
+    if (detector == nullptr)
         return;
     map_free_with_values(detector->payees);
     free(detector);
@@ -88,7 +88,7 @@ static struct payee_day *payee_of(struct detector_money *detector, const struct 
 {
     struct hash256 key = worker_key(payout, "");
     struct payee_day *payee = map_find(detector->payees, &key);
-    if (payee != NULL)
+    if (payee != nullptr)
         return payee;
     payee = memory_new(1, sizeof(*payee));
     payee->key = key;
@@ -123,7 +123,7 @@ static void notify(struct money_check *check, struct facts *facts, const char *k
     if (event.count > 0)
         check->detector->happened(check->detector->context, &event);
     free(facts->items);
-    *facts = (struct facts){.items = NULL};
+    *facts = (struct facts){.items = nullptr};
 }
 
 static void add_news(struct facts *facts, const struct view_news *payment)
@@ -136,10 +136,10 @@ static void add_news(struct facts *facts, const struct view_news *payment)
     fact->is_solo = payment->is_solo;
     fact->solo_text = payment->solo_text;
     fact->is_repeated = payment->is_repeated;
-    if (payment->aux_script != NULL)
+    if (payment->aux_script != nullptr)
         fact->aux_script = *payment->aux_script;
     snprintf(fact->coin, sizeof(fact->coin), "%s", payment->coin);
-    snprintf(fact->name, sizeof(fact->name), "%s", payment->user == NULL ? "" : payment->user);
+    snprintf(fact->name, sizeof(fact->name), "%s", payment->user == nullptr ? "" : payment->user);
 }
 
 static struct open_block *follow(const struct money_check *check, const struct view_news *news)
@@ -165,8 +165,8 @@ static bool is_unreported(void *context, const struct view_news *block)
     const struct open_news *open = &check->detector->progress[check->coin].open;
     const struct paid_mark *mark = paid_marks_find(marks_of(check), block->height, &block->id);
     if (block->is_unconfirmed)
-        return mark == NULL && !open_news_has_payment(open, &block->id);
-    return mark == NULL || mark->is_doubted;
+        return mark == nullptr && !open_news_has_payment(open, &block->id);
+    return mark == nullptr || mark->is_doubted;
 }
 
 static void add_to_day(const struct money_check *check, const struct view_news *payment)
@@ -183,7 +183,7 @@ static void add_to_day(const struct money_check *check, const struct view_news *
 static void see_payment(void *context, const struct view_news *payment)
 {
     struct money_check *check = context;
-    bool is_marked = paid_marks_find(marks_of(check), payment->height, &payment->id) != NULL;
+    bool is_marked = paid_marks_find(marks_of(check), payment->height, &payment->id) != nullptr;
     bool is_in_doubt = is_marked || payment->height <= marks_of(check)->doubt_height ||
                        payment->at_s < wall_seconds(marks_of(check)->restored_at);
     bool is_recent = payment->at_s > wall_seconds(check->look->now.wall) - DAY_S;
@@ -260,7 +260,7 @@ static void begin(struct money_check *check, enum coin coin)
 {
     struct coin_progress *progress = &check->detector->progress[coin];
     const struct view *view = check->look->view;
-    int64_t height = view_each_new_payment(view, coin, INT64_MAX, NULL);
+    int64_t height = view_each_new_payment(view, coin, INT64_MAX, nullptr);
     if (height < 0 && progress->is_borrowing)
         height = coin == COIN_AUX ? 0 : progress->unconfirmed_mark;
     if (height < 0)
@@ -311,9 +311,9 @@ struct loss_check {
 static void see_loss(void *context, const struct view_news *news)
 {
     struct loss_check *lost = context;
-    if (news->user != NULL && lost->block->is_found_here)
+    if (news->user != nullptr && lost->block->is_found_here)
         add_news(&lost->blocks, news);
-    if (news->user == NULL && lost->block->is_payment_reported)
+    if (news->user == nullptr && lost->block->is_payment_reported)
         add_news(&lost->payments, news);
     // If the block reaches the chain after all, its payments are news again.
     paid_marks_remove(lost->marks, news->height, &news->id);
@@ -350,8 +350,8 @@ static void see_best(void *context, const struct view_miner *miner)
     bool is_record = payee->best_difficulty > 0 && // a lower one follows a reset
                      miner->book.figures.best_difficulty > payee->best_difficulty &&
                      miner->book.figures.best_at.ms - payee->best_at.ms >= RECORD_MS;
-    struct notify_fact *fact = is_record ? add_fact(&check->facts, &miner->book.payout) : NULL;
-    if (fact != NULL) {
+    struct notify_fact *fact = is_record ? add_fact(&check->facts, &miner->book.payout) : nullptr;
+    if (fact != nullptr) {
         fact->value = miner->book.figures.best_difficulty;
         fact->is_guest = miner->book.is_guest;
         fact->since = payee->best_at;
@@ -426,7 +426,7 @@ void detector_money_look(struct detector_money *detector, const struct look *loo
     // Remove addresses that the node has forgotten: strangers can invent any number.
     size_t cursor = 0;
     const struct payee_day *payee;
-    while ((payee = map_next(detector->payees, &cursor)) != NULL) {
+    while ((payee = map_next(detector->payees, &cursor)) != nullptr) {
         if (payee->look != detector->look)
             free(map_remove(detector->payees, &payee->key));
     }
@@ -483,7 +483,7 @@ void detector_money_save(struct detector_money *detector, struct codec *codec)
     size_t cursor = 0;
     struct payee_day *payee;
     progress_fields(codec, detector);
-    while ((payee = map_next(detector->payees, &cursor)) != NULL) {
+    while ((payee = map_next(detector->payees, &cursor)) != nullptr) {
         if (payee->payments > 0)
             payee_fields(codec, payee);
     }

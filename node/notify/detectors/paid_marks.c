@@ -41,7 +41,7 @@ const struct paid_mark *paid_marks_find(const struct paid_marks *marks, int64_t 
         if (memcmp(mark->id, id->bytes, sizeof(mark->id)) == 0)
             return mark;
     }
-    return NULL;
+    return nullptr;
 }
 
 static void remove_at(struct paid_marks *marks, size_t i)
@@ -69,7 +69,7 @@ void paid_marks_add(struct paid_marks *marks, int64_t height, const struct hash2
 void paid_marks_remove(struct paid_marks *marks, int64_t height, const struct hash256 *id)
 {
     const struct paid_mark *mark = paid_marks_find(marks, height, id);
-    if (mark != NULL)
+    if (mark != nullptr)
         remove_at(marks, (size_t)(mark - marks->items));
 }
 

@@ -44,7 +44,7 @@ static void end_troubles_of_absent(const struct detector_workers *detector, stru
 static bool is_in_group(const struct look_progress *progress, const struct watched *watched)
 {
     const struct watched_trouble *trouble = watched->troubles[progress->group.kind];
-    return watched->origin == progress->group.origin && trouble != NULL &&
+    return watched->origin == progress->group.origin && trouble != nullptr &&
            trouble->stage == progress->group.stage;
 }
 
@@ -65,7 +65,7 @@ static void note_due(struct detector_workers *detector, const struct watched *wa
 {
     for (size_t i = 0; i < detector->kinds_count; i++) {
         const struct watched_trouble *trouble = watched->troubles[i];
-        if (trouble != NULL && has_waited(detector, trouble))
+        if (trouble != nullptr && has_waited(detector, trouble))
             detector->progress.is_due[watched->origin][i][trouble->stage] = true;
     }
 }
@@ -117,12 +117,12 @@ static void report_group(struct detector_workers *detector)
     struct look_progress *progress = &detector->progress;
     const struct notify_kind *kind = detector->kinds[progress->group.kind];
     const char *name =
-        detector->look.is_one_of_several || kind->if_alone == NULL ? kind->name : kind->if_alone;
+        detector->look.is_one_of_several || kind->if_alone == nullptr ? kind->name : kind->if_alone;
     struct notify_event event =
         digest_event(&progress->digest, progress->group.stage == FOUND ? name : kind->end,
                      detector->look.now.wall);
     event.all = (struct fact_source){read_gathered, detector};
-    if (event.count > 0 && event.kind != NULL)
+    if (event.count > 0 && event.kind != nullptr)
         detector->happened(detector->context, &event);
     // The caller reads event.all after this call, so the look must pause until then.
     if (event.folded_count > 0)
@@ -136,9 +136,9 @@ static void drop_quiet(struct detector_workers *detector, struct watched *watche
 {
     bool is_quiet = watched_device(watched)->address.family == IP_NONE;
     for (size_t i = 0; i < detector->kinds_count; i++) {
-        if (watched->troubles[i] != NULL && watched->troubles[i]->stage == QUIET)
+        if (watched->troubles[i] != nullptr && watched->troubles[i]->stage == QUIET)
             watched_end_trouble(watched, i);
-        is_quiet = is_quiet && watched->troubles[i] == NULL;
+        is_quiet = is_quiet && watched->troubles[i] == nullptr;
     }
     if (is_quiet || watched->kept_by_look != detector->look_number)
         watched_free(detector, map_remove_number(detector->watched, watched->key));
@@ -179,7 +179,7 @@ static void visit_watched(struct detector_workers *detector)
     struct look_progress *progress = &detector->progress;
     void *watched;
     detector->visits_left--;
-    if ((watched = map_next(detector->watched, &progress->cursor)) == NULL) {
+    if ((watched = map_next(detector->watched, &progress->cursor)) == nullptr) {
         end_pass(detector);
     } else if (progress->pass == FORGOTTEN) {
         watched_examine_forgotten(detector, watched);

@@ -87,9 +87,9 @@ static bool follow_device(struct detector_workers *detector, struct watched *wat
                           const struct examined_worker *worker)
 {
     const struct view_device *device = &worker->device;
-    if (watched->device == NULL && device->address.family == IP_NONE && isnan(device->watts))
+    if (watched->device == nullptr && device->address.family == IP_NONE && isnan(device->watts))
         return false;
-    if (watched->device == NULL)
+    if (watched->device == nullptr)
         watched->device = memory_new(1, sizeof(*watched->device));
     struct watched_device *kept = watched->device;
     const struct energy_use *known = &kept->energy_use, *saved = &kept->saved_energy;
@@ -120,7 +120,7 @@ static void examine(const struct detector_workers *detector, struct watched *wat
                                2 * detector->look.away_ms);
     for (size_t i = 0; i < detector->kinds_count; i++) {
         struct watched_trouble trouble = {.stage = QUIET};
-        if (watched->troubles[i] != NULL)
+        if (watched->troubles[i] != nullptr)
             trouble = *watched->troubles[i];
         trouble.finding.is_reported = watched_is_reported(&trouble);
         detector->kinds[i]->examine(worker, &trouble.finding);
@@ -165,14 +165,14 @@ void watched_examine_listed(void *context, const struct view_worker *figures)
     if (!is_wanted && detector->watched_by_class[watched_name_class(figures->book.name)] == 0)
         return; // Most workers are healthy and have no entry.
     struct watched *watched = watched_find(detector, figures->payout, figures->book.name);
-    if (watched == NULL && is_wanted)
+    if (watched == nullptr && is_wanted)
         watched = watched_add(detector, figures->payout, figures->book.name);
-    if (watched == NULL || !follow_origin(detector, watched, figures->book.is_guest))
+    if (watched == nullptr || !follow_origin(detector, watched, figures->book.is_guest))
         return;
     watched->kept_by_look = detector->look_number;
     if (figures->book.activity == ACTIVITY_STOPPED) {
         // The reason for a ban is kept here, because the Stratum engine soon forgets it.
-        if (watched->ban == NULL || watched->stopped_at.ms != figures->book.stopped_at.ms)
+        if (watched->ban == nullptr || watched->stopped_at.ms != figures->book.stopped_at.ms)
             watched->ban = view_find_ban(detector->look.view, figures);
         watched->stopped_at = figures->book.stopped_at;
         watched->is_after_outage = detector->look.now.wall.ms - watched->stopped_at.ms >=

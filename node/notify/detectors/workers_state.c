@@ -27,8 +27,8 @@ struct detector_workers *detector_workers_new(const struct env *env, notify_happ
     detector->watched = map_new_of_numbered(env);
     reset_saving(&detector->saving);
     const struct notify_kind *kind;
-    for (size_t i = 0; (kind = notify_kind_row(i)) != NULL; i++) {
-        if (kind->examine == NULL)
+    for (size_t i = 0; (kind = notify_kind_row(i)) != nullptr; i++) {
+        if (kind->examine == nullptr)
             continue;
         assert(detector->kinds_count < TROUBLES_MAX);
         detector->kinds[detector->kinds_count++] = kind;
@@ -40,9 +40,9 @@ void detector_workers_free(struct detector_workers *detector)
 {
     size_t cursor = 0;
     void *watched;
-    if (detector == NULL)
+    if (detector == nullptr)
         return;
-    while ((watched = map_next(detector->watched, &cursor)) != NULL)
+    while ((watched = map_next(detector->watched, &cursor)) != nullptr)
         watched_free(detector, watched);
     map_free(detector->watched);
     digest_clear(&detector->progress.digest);
@@ -54,7 +54,7 @@ void detector_workers_free(struct detector_workers *detector)
 void watched_end_trouble(struct watched *watched, size_t kind)
 {
     free(watched->troubles[kind]);
-    watched->troubles[kind] = NULL;
+    watched->troubles[kind] = nullptr;
 }
 
 void watched_set_trouble(struct watched *watched, size_t kind,
@@ -62,7 +62,7 @@ void watched_set_trouble(struct watched *watched, size_t kind,
 {
     if (trouble->stage == QUIET)
         watched_end_trouble(watched, kind);
-    else if (watched->troubles[kind] == NULL)
+    else if (watched->troubles[kind] == nullptr)
         watched->troubles[kind] = memory_copy(trouble, sizeof(*trouble));
     else
         *watched->troubles[kind] = *trouble;
@@ -71,7 +71,7 @@ void watched_set_trouble(struct watched *watched, size_t kind,
 const struct watched_device *watched_device(const struct watched *watched)
 {
     static const struct watched_device none = {.address.family = IP_NONE};
-    return watched->device != NULL ? watched->device : &none;
+    return watched->device != nullptr ? watched->device : &none;
 }
 
 size_t watched_name_class(const char *name)
@@ -84,7 +84,7 @@ size_t watched_name_class(const char *name)
 
 void watched_free(struct detector_workers *detector, struct watched *watched)
 {
-    if (watched == NULL)
+    if (watched == nullptr)
         return;
     for (size_t i = 0; i < detector->kinds_count; i++)
         watched_end_trouble(watched, i);
@@ -125,7 +125,7 @@ struct watched *watched_add(struct detector_workers *detector, const struct scri
 
 bool watched_is_reported(const struct watched_trouble *trouble)
 {
-    return trouble != NULL && (trouble->stage == REPORTED || trouble->stage == ENDED);
+    return trouble != nullptr && (trouble->stage == REPORTED || trouble->stage == ENDED);
 }
 
 // The record has two lists, each with some of these fields. The first has the workers with reported
@@ -239,7 +239,7 @@ static void save_watched(struct detector_workers *detector, struct watched *watc
         add_saved_trouble(&saved, detector->kinds[i]->name, trouble->finding.usual);
     }
     saved.has_details = saved.count > 0 || saved.device.family != IP_NONE;
-    if (watched->device != NULL)
+    if (watched->device != nullptr)
         watched->device->saved_energy = watched->device->energy_use;
     if (saved.count > 0 && saving->reported_count++ < SAVED_MAX)
         worker_fields(&reported, &saved);
@@ -252,7 +252,7 @@ bool detector_workers_prepare(struct detector_workers *detector)
     struct save_progress *saving = &detector->saving;
     void *at;
     for (size_t i = 0; i < DETECTOR_WORKERS_AT_ONCE && saving->origin < ORIGINS_COUNT; i++) {
-        if ((at = map_next(detector->watched, &saving->cursor)) == NULL) {
+        if ((at = map_next(detector->watched, &saving->cursor)) == nullptr) {
             saving->origin++;
             saving->cursor = 0;
         } else if (((const struct watched *)at)->origin == saving->origin) {
@@ -304,7 +304,7 @@ static void restore(struct detector_workers *detector, const struct saved_worker
 static void restore_details(struct detector_workers *detector, const struct saved_worker *saved)
 {
     struct watched *watched = watched_find(detector, &saved->payout, saved->name);
-    if (watched == NULL)
+    if (watched == nullptr)
         watched = watched_add(detector, &saved->payout, saved->name);
     const struct watched_device device = {saved->device, .energy_use = saved->energy_use,
                                           .saved_energy = saved->energy_use};
@@ -312,7 +312,7 @@ static void restore_details(struct detector_workers *detector, const struct save
     watched->device = memory_copy(&device, sizeof(device));
     for (size_t i = 0; i < saved->count; i++) {
         size_t kind = find_kind(detector, saved->troubles[i].kind);
-        if (kind == detector->kinds_count || watched->troubles[kind] == NULL)
+        if (kind == detector->kinds_count || watched->troubles[kind] == nullptr)
             continue;
         watched->troubles[kind]->began_at = saved->troubles[i].began_at;
         watched->troubles[kind]->is_doubted |= saved->is_doubted;

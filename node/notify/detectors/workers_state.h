@@ -44,8 +44,8 @@ struct watched {
     struct wall_time stopped_at;
     const char *ban;               // If a ban has stopped the worker, this sentence explains it.
     uint64_t kept_by_look;         // A look drops the worker unless it has written its number here.
-    struct watched_device *device; // This is NULL until a device is known.
-    struct watched_trouble *troubles[]; // The index is that of `kinds`. NULL means QUIET.
+    struct watched_device *device; // This is nullptr until a device is known.
+    struct watched_trouble *troubles[]; // The index is that of `kinds`. nullptr means QUIET.
 };
 
 // The workers that one event reports. Guests form separate groups. Otherwise, a guest that has
@@ -126,7 +126,7 @@ void watched_set_trouble(struct watched *watched, size_t kind,
                          const struct watched_trouble *trouble);
 // Forgets a trouble without reporting its end.
 void watched_end_trouble(struct watched *watched, size_t kind);
-// Returns true if the trouble was reported and its end was not. NULL is allowed.
+// Returns true if the trouble was reported and its end was not. nullptr is allowed.
 bool watched_is_reported(const struct watched_trouble *trouble);
 
 // Examines a worker that the node lists (workers_examine.c). The context is the detector.

@@ -15,7 +15,7 @@ struct backlog_event {
     struct backlog_event *next;
     const char *kind;
     struct wall_time at;
-    struct notify_fact *facts; // NULL: `all` has them
+    struct notify_fact *facts; // nullptr: `all` has them
     struct fact_source all;
     size_t *successors; // of each fact in its chain
     size_t count, chained_count;
@@ -47,7 +47,7 @@ void backlog_add(struct notify_backlog *backlog, const struct notify_event *even
                                     .count = count};
     if (event->folded_count == 0)
         added->facts = memory_copy(event->facts, count * sizeof(*event->facts));
-    while (*end != NULL)
+    while (*end != nullptr)
         end = &(*end)->next;
     *end = added;
 }
@@ -60,7 +60,7 @@ static bool is_before(const void *item, const void *payout)
 
 static struct notify_fact read_fact(const struct backlog_event *event, size_t i)
 {
-    return event->facts != NULL ? event->facts[i] : event->all.read(event->all.context, i);
+    return event->facts != nullptr ? event->facts[i] : event->all.read(event->all.context, i);
 }
 
 static void chain_next(struct backlog_event *event, const struct backlog_readers *readers)
@@ -94,7 +94,7 @@ static bool take_next(struct backlog_event *event, const struct backlog_readers 
 {
     struct owner_facts *owner = &event->owners[event->owners_taken];
     const struct notify_fact fact = read_fact(event, owner->first);
-    if (event->facts != NULL)
+    if (event->facts != nullptr)
         digest_keep(&event->taken, &fact);
     else
         digest_add(&event->taken, &fact);
@@ -112,7 +112,7 @@ void backlog_take(struct notify_backlog *backlog, size_t addresses_max,
                   const struct backlog_readers *readers)
 {
     for (size_t addresses = 0, facts = 0;
-         addresses < addresses_max && facts < BACKLOG_FACTS_AT_ONCE && backlog->first != NULL;
+         addresses < addresses_max && facts < BACKLOG_FACTS_AT_ONCE && backlog->first != nullptr;
          facts++) {
         struct backlog_event *first = backlog->first;
         if (first->chained_count < first->count) {

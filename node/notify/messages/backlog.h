@@ -15,7 +15,7 @@
 
 // Begins zeroed, and holds no memory while it is empty.
 struct notify_backlog {
-    struct backlog_event *first; // NULL: it is empty
+    struct backlog_event *first; // nullptr: it is empty
 };
 
 // Keeps the kind, the time and the facts, if any of them has a payout address. For an event with

@@ -35,9 +35,9 @@ static void fill_in(const struct draft *draft, const struct script *payout)
     const struct notify_kind *kind = message->kind;
     message->is_guest = draft->facts[0]->is_guest;
     qsort(draft->facts, draft->count, sizeof(*draft->facts), compare_facts);
-    if (payout != NULL && address_encode(draft->pool->chain, payout, address))
+    if (payout != nullptr && address_encode(draft->pool->chain, payout, address))
         snprintf(message->address, sizeof(message->address), "%s", address);
-    if (kind->subject == NOTIFY_OF_WORKERS || draft->event->code != NULL)
+    if (kind->subject == NOTIFY_OF_WORKERS || draft->event->code != nullptr)
         fill_in_times(draft);
     if (kind->subject == NOTIFY_OF_WORKERS) {
         size_t size = 0;
@@ -62,12 +62,12 @@ bool compose_message(const struct notify_event *event, const struct pool *pool,
 {
     struct draft draft = {.event = event, .pool = pool, .message = message};
     *message = (struct notify_message){.kind = notify_kind_find(event->kind), .at = event->at};
-    assert(message->kind != NULL);
+    assert(message->kind != nullptr);
     draft.facts = memory_new(event->count + 1, sizeof(*draft.facts));
     for (size_t i = 0; i < event->count; i++) {
         const struct notify_fact *fact = &event->facts[i];
-        if (payout == NULL ? !fact->is_repeated && !fact->is_guest
-                           : script_equal(&fact->payout, payout))
+        if (payout == nullptr ? !fact->is_repeated && !fact->is_guest
+                              : script_equal(&fact->payout, payout))
             draft.facts[draft.count++] = fact;
     }
     draft.total = draft.count + event->folded_count;
@@ -83,14 +83,14 @@ void compose_for_program(const struct notify_event *event, const struct pool *po
 {
     struct notify_message message;
     if (notify_kind_find(event->kind)->subject != NOTIFY_OF_WORKERS) {
-        if (compose_message(event, pool, NULL, &message))
-            made(context, NULL, &message);
+        if (compose_message(event, pool, nullptr, &message))
+            made(context, nullptr, &message);
         return;
     }
     for (size_t i = 0; i < event->count; i++) {
         struct notify_event part = *event;
         part.facts = &event->facts[i];
-        assert(part.facts != NULL);
+        assert(part.facts != nullptr);
         part.count = 1;
         if (part.facts->is_guest || !compose_message(&part, pool, &part.facts->payout, &message))
             continue;

@@ -7,7 +7,7 @@
 #include "node/notify/messages/message.h"
 #include "sharechain/pool/pool.h"
 
-// Writes the message for one audience. payout: only what concerns this address; NULL: everything
+// Writes the message for one audience. payout: only what concerns this address; nullptr: everything
 // but the facts of guests. False if no fact is left. Folded facts must all be for that audience, or
 // none.
 bool compose_message(const struct notify_event *event, const struct pool *pool,

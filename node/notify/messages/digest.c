@@ -55,5 +55,5 @@ struct notify_event digest_event(const struct notify_digest *digest, const char 
 void digest_clear(struct notify_digest *digest)
 {
     free(digest->facts);
-    *digest = (struct notify_digest){.facts = NULL};
+    *digest = (struct notify_digest){.facts = nullptr};
 }

@@ -109,7 +109,7 @@ void draft_names(const struct draft *draft,
     for (size_t i = 0; i < shown; i++) {
         char name[DRAFT_NAME_SIZE], more[UNITS_TEXT_SIZE] = "";
         write_name(draft, draft->facts[i], i == 0 ? "The" : "the", name);
-        if (figure != NULL)
+        if (figure != nullptr)
             figure(draft->facts[i], more);
         const char *separator = i == 0 ? "" : i + 1 == draft->count ? " and " : ", ";
         draft_text(draft, "%s%s%s%s", separator, name, more[0] == '\0' ? "" : " ", more);
@@ -127,7 +127,7 @@ void draft_head(const struct draft *draft, const char *of_one, const char *of_ma
         draft_title(draft, "%s %s", name, of_one);
     } else {
         draft_title(draft, "%zu workers %s", draft->total, of_many);
-        draft_names(draft, NULL);
+        draft_names(draft, nullptr);
     }
 }
 

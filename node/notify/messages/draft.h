@@ -24,7 +24,7 @@ __attribute__((format(printf, 2, 3))) void draft_title(const struct draft *draft
 // Appends to the text.
 __attribute__((format(printf, 2, 3))) void draft_text(const struct draft *draft, const char *format,
                                                       ...);
-// Appends "rig1, rig2 and 48 more. ", with a figure behind each name unless `figure` is NULL.
+// Appends "rig1, rig2 and 48 more. ", with a figure behind each name unless `figure` is nullptr.
 void draft_names(const struct draft *draft,
                  void (*figure)(const struct notify_fact *fact, char out[UNITS_TEXT_SIZE]));
 // Sets the title "rig1 OF_ONE", or the title "3 workers OF_MANY" and their names as text.

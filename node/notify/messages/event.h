@@ -25,7 +25,7 @@ struct notify_fact {
     int64_t height;
     uint64_t links_left;   // links abandoned on the old share-chain
     bool is_solo;          // a block that pays its miner alone
-    const char *solo_text; // why the node mined solo at a find; static, may be NULL
+    const char *solo_text; // why the node mined solo at a find; static, may be nullptr
     const char *loss;      // a constant sentence on why a block pays nothing
     const char *cause;     // sentences on why the worker has stopped; the detector keeps them
     char coin[12];
@@ -59,7 +59,7 @@ struct notify_event {
     const char *code;   // of a problem
     const char *text;   // of a problem: sentences
     const char *advice; // of a problem: what to do, in sentences
-    const char *payee;  // of a problem: a last sentence that visitors do not get; may be NULL
+    const char *payee;  // of a problem: a last sentence that visitors do not get; may be nullptr
 };
 typedef void notify_happened(void *context, const struct notify_event *event);
 

@@ -35,7 +35,7 @@ struct notify_history {
 static bool entry_fields(struct codec *codec, struct script *payout, struct history_entry *entry)
 {
     char kind[NOTIFY_KIND_SIZE];
-    snprintf(kind, sizeof(kind), "%s", entry->kind == NULL ? "" : entry->kind->name);
+    snprintf(kind, sizeof(kind), "%s", entry->kind == nullptr ? "" : entry->kind->name);
     codec_script_or_none(codec, "payout", payout);
     codec_text(codec, "kind", kind, sizeof(kind));
     codec_wall(codec, "at", &entry->at);
@@ -49,7 +49,7 @@ static bool entry_fields(struct codec *codec, struct script *payout, struct hist
     if (codec_has_more(codec)) // or here
         codec_count(codec, "private_size", &entry->private_size, strlen(entry->text));
     entry->kind = notify_kind_find(kind);
-    return codec_is_ok(codec) && entry->kind != NULL;
+    return codec_is_ok(codec) && entry->kind != nullptr;
 }
 
 static bool decode(const void *bytes, size_t size, struct script *payout,
@@ -57,7 +57,7 @@ static bool decode(const void *bytes, size_t size, struct script *payout,
 {
     struct codec codec = codec_reader(CODEC_PACKED, bytes, size);
     *payout = (struct script){.size = 0};
-    *entry = (struct history_entry){.kind = NULL};
+    *entry = (struct history_entry){.kind = nullptr};
     return entry_fields(&codec, payout, entry);
 }
 
@@ -75,7 +75,7 @@ static uint64_t keep(struct notify_history *history, const struct script *payout
     struct history_list *of_address = is_guest ? &history->of_guests : &history->of_addresses;
     struct history_list *list = payout->size == 0 ? &history->of_node : of_address;
     struct history_record **slot = &list->records[ring_push(&list->ring, list->capacity)];
-    uint64_t displaced = *slot == NULL ? 0 : (*slot)->number;
+    uint64_t displaced = *slot == nullptr ? 0 : (*slot)->number;
     free(*slot);
     *slot = memory_new(1, sizeof(**slot) + size);
     (*slot)->number = history->last_number;
@@ -114,17 +114,17 @@ void history_add(struct notify_history *history, const struct script *payout,
                  const struct notify_message *message)
 {
     // Each morning, the summaries of many owners would displace the events of the night.
-    if (payout == NULL)
+    if (payout == nullptr)
         add_message(history, &(struct script){.size = 0}, message);
     else if (strcmp(message->kind->name, "summary") != 0)
         add_message(history, payout, message);
 }
 
-// NULL after the oldest one.
+// nullptr after the oldest one.
 static const struct history_record *find_from_newest(const struct history_list *list, size_t i)
 {
     return i < list->ring.count ? list->records[ring_from_newest(&list->ring, i, list->capacity)]
-                                : NULL;
+                                : nullptr;
 }
 
 struct history_walk {
@@ -132,12 +132,13 @@ struct history_walk {
     size_t taken[2];
 };
 
-// The newest record that is left in either list; NULL: none.
+// The newest record that is left in either list; nullptr: none.
 static const struct history_record *take_newest(struct history_walk *walk)
 {
     const struct history_record *next[] = {find_from_newest(walk->lists[0], walk->taken[0]),
                                            find_from_newest(walk->lists[1], walk->taken[1])};
-    size_t i = next[0] == NULL || (next[1] != NULL && next[1]->number > next[0]->number) ? 1 : 0;
+    size_t i =
+        next[0] == nullptr || (next[1] != nullptr && next[1]->number > next[0]->number) ? 1 : 0;
     walk->taken[i]++;
     return next[i];
 }
@@ -145,14 +146,15 @@ static const struct history_record *take_newest(struct history_walk *walk)
 void history_each(const struct notify_history *history, const struct script *payout, uint64_t from,
                   history_seen *seen, void *visitor)
 {
-    const struct history_list empty = {.records = NULL};
+    const struct history_list empty = {.records = nullptr};
     struct history_walk walk = {.lists = {&history->of_addresses, &history->of_guests}};
-    if (payout == NULL)
+    if (payout == nullptr)
         walk = (struct history_walk){.lists = {&history->of_node, &empty}};
-    for (const struct history_record *record; (record = take_newest(&walk)) != NULL;) {
+    for (const struct history_record *record; (record = take_newest(&walk)) != nullptr;) {
         struct history_entry entry;
         struct script whose;
-        if (record->number > from || (payout != NULL && !script_equal(&record->payout, payout)) ||
+        if (record->number > from ||
+            (payout != nullptr && !script_equal(&record->payout, payout)) ||
             !decode(record->bytes, record->size, &whose, &entry))
             continue;
         entry.number = record->number;
@@ -201,12 +203,12 @@ struct notify_history *history_new(struct store *store)
     if (record_each(store, &walk) != FOUND_LATER)
         return history;
     history_free(history);
-    return NULL;
+    return nullptr;
 }
 
 void history_free(struct notify_history *history)
 {
-    if (history == NULL)
+    if (history == nullptr)
         return;
     clear_list(&history->of_node);
     clear_list(&history->of_addresses);

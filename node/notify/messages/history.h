@@ -25,16 +25,16 @@ struct history_entry {
 
 struct notify_history;
 
-// Loads the entries of earlier runs. store is borrowed. NULL if it cannot be read.
+// Loads the entries of earlier runs. store is borrowed. nullptr if it cannot be read.
 struct notify_history *history_new(struct store *store);
-void history_free(struct notify_history *history); // NULL is allowed
-// payout: the address that the message was written for; NULL: the whole node.
+void history_free(struct notify_history *history); // nullptr is allowed
+// payout: the address that the message was written for; nullptr: the whole node.
 void history_add(struct notify_history *history, const struct script *payout,
                  const struct notify_message *message);
 
 // Return false to stop.
 typedef bool history_seen(void *visitor, const struct history_entry *entry);
-// Visits the entries of an address, or with NULL those of the node: the newest first, and only
+// Visits the entries of an address, or with nullptr those of the node: the newest first, and only
 // those up to the number `from`.
 void history_each(const struct notify_history *history, const struct script *payout, uint64_t from,
                   history_seen *seen, void *visitor);

@@ -64,8 +64,8 @@ static void write_away(const struct draft *draft)
 {
     const char *cause = draft->facts[0]->cause;
     for (size_t i = 1; i < draft->count; i++) // one banned worker does not explain the others
-        cause = draft->facts[i]->cause == NULL ? NULL : cause;
-    if (draft->facts[0]->is_sent_away && cause == NULL) {
+        cause = draft->facts[i]->cause == nullptr ? nullptr : cause;
+    if (draft->facts[0]->is_sent_away && cause == nullptr) {
         write_sent_away(draft);
         return;
     }
@@ -73,7 +73,7 @@ static void write_away(const struct draft *draft)
     bool is_one = draft->count == 1;
     duration_since(draft, draft->message->since, duration);
     draft_head(draft, "has stopped mining", "have stopped mining");
-    if (cause != NULL)
+    if (cause != nullptr)
         draft_text(draft, "No work for %s. %s", duration, cause);
     else if (draft->facts[0]->is_after_outage)
         draft_text(draft,
@@ -252,7 +252,7 @@ static void write_profitable(const struct draft *draft)
 static size_t first_sentence(const char *text)
 {
     const char *end = strstr(text, ". ");
-    size_t size = end == NULL ? strlen(text) : (size_t)(end - text);
+    size_t size = end == nullptr ? strlen(text) : (size_t)(end - text);
     return size > 0 && text[size - 1] == '.' ? size - 1 : size;
 }
 
@@ -267,7 +267,7 @@ static void write_problem(const struct draft *draft)
     if (draft->message->text[0] == '\0')
         draft_text(draft, "The dashboard has the details.");
     size_t public_size = strlen(draft->message->text);
-    if (event->payee != NULL)
+    if (event->payee != nullptr)
         draft_text(draft, " %s", event->payee);
     draft->message->private_size = strlen(draft->message->text) - public_size;
 }
@@ -285,7 +285,7 @@ static void write_solved(const struct draft *draft)
     enum coin coin;
     // After a restart only the stored code tells the kind of a problem.
     enum problem_kind kind = view_problem_of_code(event->code, &coin);
-    bool is_aux = coin == COIN_AUX && draft->pool->aux_chain != NULL;
+    bool is_aux = coin == COIN_AUX && draft->pool->aux_chain != nullptr;
     int size = (int)first_sentence(event->text);
     duration_of(&event->facts[0], duration);
     snprintf(draft->message->code, sizeof(draft->message->code), "%s", event->code);
@@ -324,7 +324,7 @@ static void write_solo_reason(const struct draft *draft)
 {
     for (size_t i = 0; i < draft->count; i++) {
         const struct notify_fact *fact = draft->facts[i];
-        if (fact->solo_text != NULL) {
+        if (fact->solo_text != nullptr) {
             draft_text(draft, " Block %" PRId64 " is a solo block, because %s.", fact->height,
                        fact->solo_text);
             return;
@@ -398,7 +398,7 @@ static void write_lost_block(const struct draft *draft)
         draft_text(draft, "They were worth %s, and pay nothing. The last is block %" PRId64 ".",
                    amount, last->height);
     }
-    if (last->loss != NULL)
+    if (last->loss != nullptr)
         draft_text(draft, " %s", last->loss);
 }
 
@@ -621,15 +621,15 @@ const char *notify_level_text(enum notify_level level)
 
 const struct notify_kind *notify_kind_row(size_t i)
 {
-    return i < sizeof(kinds) / sizeof(kinds[0]) ? &kinds[i] : NULL;
+    return i < sizeof(kinds) / sizeof(kinds[0]) ? &kinds[i] : nullptr;
 }
 
 const struct notify_kind *notify_kind_find(const char *name)
 {
     const struct notify_kind *kind;
-    for (size_t i = 0; (kind = notify_kind_row(i)) != NULL; i++) {
+    for (size_t i = 0; (kind = notify_kind_row(i)) != nullptr; i++) {
         if (strcmp(kind->name, name) == 0)
             return kind;
     }
-    return NULL;
+    return nullptr;
 }

@@ -50,16 +50,16 @@ struct notify_kind {
     bool awaits_disk;    // sent only once it is committed, since a restart would report it anew
     // Only for troubles of workers, which detectors/workers.c finds, groups and reports:
     void (*examine)(const struct examined_worker *worker, struct worker_trouble *trouble);
-    const char *end;      // the kind that reports its end; NULL: none
-    const char *if_alone; // replaces this kind at a site with one node; NULL: none
+    const char *end;      // the kind that reports its end; nullptr: none
+    const char *if_alone; // replaces this kind at a site with one node; nullptr: none
     bool is_absence;      // the worker does not mine here; it replaces another absence
     bool ends_when_away;  // it ends without a message when the worker is away
     bool outlasts_worker; // its end is found also after the node has forgotten the worker
 };
 
-// Row i, or NULL past the end.
+// Row i, or nullptr past the end.
 const struct notify_kind *notify_kind_row(size_t i);
-// NULL if unknown.
+// nullptr if unknown.
 const struct notify_kind *notify_kind_find(const char *name);
 
 #endif

@@ -89,8 +89,8 @@ static void read_refusal(enum receiver_kind kind, const struct buffer *body,
                          struct outbox_answer *answer)
 {
     struct json *json =
-        body->size == 0 ? NULL : json_parse((const char *)body->data, body->size, TOKENS_MAX);
-    if (json == NULL)
+        body->size == 0 ? nullptr : json_parse((const char *)body->data, body->size, TOKENS_MAX);
+    if (json == nullptr)
         return;
     struct json_value root = json_root(json);
     struct json_value moved = json_get(json_get(root, "parameters"), "migrate_to_chat_id");

@@ -22,7 +22,7 @@ static struct receiver_id hash_of(const void *data, size_t size)
 {
     struct receiver_id id;
     uint8_t hash[crypto_generichash_BYTES];
-    crypto_generichash(hash, sizeof(hash), data, size, NULL, 0);
+    crypto_generichash(hash, sizeof(hash), data, size, nullptr, 0);
     memcpy(id.bytes, hash, sizeof(id.bytes));
     return id;
 }
@@ -60,7 +60,7 @@ static bool read_text(const struct pool *pool, const char *text, struct notify_d
 
 bool delivery_check(const struct pool *pool, const char *text, struct error *problem)
 {
-    struct notify_delivery to = {.means = NULL};
+    struct notify_delivery to = {.means = nullptr};
     bool is_valid = read_text(pool, text, &to, problem);
     explicit_bzero(&to, sizeof(to));
     return is_valid;
@@ -68,7 +68,7 @@ bool delivery_check(const struct pool *pool, const char *text, struct error *pro
 
 void delivery_describe(const struct notify_delivery *to, char out[RECEIVER_NAME_SIZE])
 {
-    if (to->sender == NULL && to->receiver.url[0] == '\0')
+    if (to->sender == nullptr && to->receiver.url[0] == '\0')
         snprintf(out, RECEIVER_NAME_SIZE, "an invalid receiver");
     else
         receiver_describe(&to->receiver, out);
@@ -143,7 +143,7 @@ static void find_dashboard(const struct config *config, char out[RECEIVER_PART_S
 static void find_click(const struct notify_delivery *to, char out[RECEIVER_PART_SIZE])
 {
     memcpy(out, to->receiver.click, RECEIVER_PART_SIZE);
-    if (out[0] == '\0' && to->receiver.audience[0] == '\0' && to->means->config != NULL)
+    if (out[0] == '\0' && to->receiver.audience[0] == '\0' && to->means->config != nullptr)
         find_dashboard(to->means->config, out);
 }
 
@@ -152,10 +152,10 @@ static void find_click(const struct notify_delivery *to, char out[RECEIVER_PART_
 static const char *find_node_name(const struct notify_delivery *to)
 {
     const struct config *config = to->means->config;
-    if (config == NULL || config->node_name[0] == '\0')
-        return NULL;
+    if (config == nullptr || config->node_name[0] == '\0')
+        return nullptr;
     return to->receiver.audience[0] == '\0' || config_is_name_public(config) ? config->node_name
-                                                                             : NULL;
+                                                                             : nullptr;
 }
 
 // A program may pause a machine. If the node crashed before it had stored that it has reported the
@@ -169,11 +169,11 @@ static bool awaits_commit(const struct notify_delivery *to, struct now now)
 
 void delivery_send(struct notify_delivery *to, struct now now)
 {
-    const struct waiting_message *waiting = to->sender == NULL || awaits_commit(to, now)
-                                                ? NULL
+    const struct waiting_message *waiting = to->sender == nullptr || awaits_commit(to, now)
+                                                ? nullptr
                                                 : outbox_take(to->means->outbox, &to->queue, now);
     char click[RECEIVER_PART_SIZE];
-    if (waiting == NULL)
+    if (waiting == nullptr)
         return;
     find_click(to, click);
     struct format_options options = {
@@ -199,7 +199,7 @@ void delivery_add(struct notify_delivery *to, const char *topic,
 {
     uint64_t dropped = to->queue.dropped;
     char name[RECEIVER_NAME_SIZE];
-    if (to->sender == NULL)
+    if (to->sender == nullptr)
         return;
     outbox_add(to->means->outbox, &to->queue, topic, message);
     // One outage of a site can drop a message for each of its workers.
@@ -215,10 +215,10 @@ void delivery_add(struct notify_delivery *to, const char *topic,
 void delivery_test(struct notify_delivery *to, const struct notify_message *message, struct now now)
 {
     const struct waiting_message *first = outbox_find_first(to->means->outbox, &to->queue);
-    if (to->sender == NULL)
+    if (to->sender == nullptr)
         to->answers++; // the caller waits for an answer, and gets the reason why it is invalid
     // A test that still waits is sent again, so that failed tests do not fill the queue.
-    if (first == NULL || first->message.kind != message->kind)
+    if (first == nullptr || first->message.kind != message->kind)
         delivery_add(to, delivery_is_for_owners(to) ? "shoal-test" : "", message);
     outbox_hasten(&to->queue, now);
     delivery_send(to, now);
@@ -297,7 +297,7 @@ void delivery_free(struct notify_delivery *to, int64_t wait_ms)
 
 static const char *remedy_of(const struct notify_delivery *to)
 {
-    if (to->sender == NULL)
+    if (to->sender == nullptr)
         return "Correct or remove the receiver.";
     if (to->queue.answer.result == OUTBOX_REFUSED)
         return "The receiver has refused this message, which is dropped. Send a test.";
@@ -326,8 +326,8 @@ static const struct column answer_columns[] = {
     COLUMN("result", answer_row, result, TEXT,
            "refused: this message is dropped; failed: it is sent again later.",
            .words = "delivered refused failed"),
-    COLUMN("text", answer_row, text, TEXT, NULL),
-    COLUMN("at", answer_row, at, TIME, NULL),
+    COLUMN("text", answer_row, text, TEXT, nullptr),
+    COLUMN("at", answer_row, at, TIME, nullptr),
 };
 static const struct schema answer_schema = SCHEMA(answer_row, answer_columns);
 
@@ -341,8 +341,8 @@ struct receiver_row {
 };
 
 static const struct column receiver_columns[] = {
-    COLUMN("id", receiver_row, id, TEXT, NULL),
-    COLUMN("kind", receiver_row, kind, TEXT, NULL,
+    COLUMN("id", receiver_row, id, TEXT, nullptr),
+    COLUMN("kind", receiver_row, kind, TEXT, nullptr,
            .words = "webhook ntfy telegram discord slack mattermost gotify mail program"),
     COLUMN("name", receiver_row, name, TEXT, "Without secrets, for people."),
     COLUMN("audience", receiver_row, audience, TEXT,

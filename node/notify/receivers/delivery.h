@@ -31,7 +31,7 @@ struct delivery_means {
     const struct notify_options *options;
     struct http_client *client;
     struct outbox *outbox;
-    const struct config *config; // NULL before notify_configure
+    const struct config *config; // nullptr before notify_configure
     uint64_t saved;              // store sequence number that covers the latest messages
     struct mono_time saved_at;
 };
@@ -45,7 +45,7 @@ struct notify_delivery {
     struct script payout; // address filter; size 0: all messages, or each owner's
     struct outbox_queue queue;
     struct roster_member member;
-    struct sender *sender; // NULL if the text is invalid; queue.answer then has the reason
+    struct sender *sender; // nullptr if the text is invalid; queue.answer then has the reason
     int64_t answers;
     struct mono_time full_log_again_at;
 };

@@ -30,7 +30,7 @@ static void write_plain(const struct format_options *options, const struct notif
     int64_t late_ms = options->now.wall.ms - message->at.ms;
     write_format(out, "%s%s%s", has_title ? message->title : "",
                  has_title && message->text[0] != '\0' ? "\n" : "", message->text);
-    if (options->node != NULL)
+    if (options->node != nullptr)
         write_format(out, "\nNode: %s", options->node);
     if (late_ms < LATE_MS)
         return;
@@ -77,16 +77,16 @@ static void write_facts(const struct format_options *options, const struct notif
     json_write_i64(writer, "at", wall_seconds(message->at));
     json_write_text(writer, "pool", options->pool);
     json_write_text(writer, "node", options->node);
-    json_write_text(writer, "address", message->address[0] == '\0' ? NULL : message->address);
-    json_write_text(writer, "code", message->code[0] == '\0' ? NULL : message->code);
+    json_write_text(writer, "address", message->address[0] == '\0' ? nullptr : message->address);
+    json_write_text(writer, "code", message->code[0] == '\0' ? nullptr : message->code);
     const char *name = message->workers;
     json_begin_array(writer, "workers");
-    for (const char *end; (end = strchr(name, '\n')) != NULL; name = end + 1)
-        json_write_text_sized(writer, NULL, name, (size_t)(end - name));
+    for (const char *end; (end = strchr(name, '\n')) != nullptr; name = end + 1)
+        json_write_text_sized(writer, nullptr, name, (size_t)(end - name));
     json_end_array(writer);
     json_write_u64(writer, "workers_count", message->workers_count);
-    json_write_text(writer, "amount_sats", message->sats == 0 ? NULL : sats);
-    json_write_text(writer, "coin", message->coin[0] == '\0' ? NULL : message->coin);
+    json_write_text(writer, "amount_sats", message->sats == 0 ? nullptr : sats);
+    json_write_text(writer, "coin", message->coin[0] == '\0' ? nullptr : message->coin);
     if (message->height == 0)
         json_write_null(writer, "height");
     else
@@ -114,7 +114,7 @@ static void write_program(const struct format_options *options,
                           const struct notify_message *message, struct json_writer *writer)
 {
     write_webhook(options, message, writer);
-    json_write_text(writer, "device", message->device[0] == '\0' ? NULL : message->device);
+    json_write_text(writer, "device", message->device[0] == '\0' ? nullptr : message->device);
     write_time(writer, "since", message->since);
     write_time(writer, "until", message->until);
 }
@@ -130,7 +130,7 @@ static void write_click(const struct format_options *options, const struct notif
                         struct json_writer *writer)
 {
     char url[2 * RECEIVER_PART_SIZE];
-    if (options->click == NULL || options->click[0] == '\0')
+    if (options->click == nullptr || options->click[0] == '\0')
         return;
     snprintf(url, sizeof(url), "%s/%s%s", options->click,
              message->address[0] == '\0' ? "" : "#/miner/", message->address);
@@ -156,8 +156,8 @@ static void write_ntfy(const struct format_options *options, const struct notify
     write_message(options, message, message->text[0] == '\0', writer); // else it shows "triggered"
     json_write_i64(writer, "priority", is_quiet(message) ? 2 : levels[level].priority);
     json_begin_array(writer, "tags");
-    json_write_text(writer, NULL, levels[level].tag);
-    json_write_text(writer, NULL, pool);
+    json_write_text(writer, nullptr, levels[level].tag);
+    json_write_text(writer, nullptr, pool);
     json_end_array(writer);
     write_click(options, message, writer);
 }
@@ -174,7 +174,7 @@ static bool is_linked(const char *word, size_t size)
     size_t points = 0;
     for (size_t i = 0; i < size; i++) {
         bool is_after_letter = i > 0 && isalnum((unsigned char)word[i - 1]);
-        if (strchr("@#$", word[i]) != NULL || (word[i] == '/' && !is_after_letter))
+        if (strchr("@#$", word[i]) != nullptr || (word[i] == '/' && !is_after_letter))
             return true;
         if (word[i] == '.' && (++points > 1 || !is_digit_at(word, size, i + 1)))
             return true;
@@ -190,7 +190,7 @@ static size_t measure_word(const struct buffer *text, size_t at, size_t *end)
     while (*end < text->size && text->data[*end] != ' ' && text->data[*end] != '\n')
         ++*end;
     size_t size = *end - at;
-    while (size > 0 && strchr(".,:;", text->data[at + size - 1]) != NULL)
+    while (size > 0 && strchr(".,:;", text->data[at + size - 1]) != nullptr)
         size--;
     return size;
 }
@@ -222,7 +222,7 @@ static void write_entities(const struct buffer *buffer, struct json_writer *writ
             end = buffer->size;
             size = end - at;
         }
-        json_begin_object(writer, NULL);
+        json_begin_object(writer, nullptr);
         json_write_text(writer, "type", "code");
         json_write_u64(writer, "offset", utf16_size(text, at));
         json_write_u64(writer, "length", utf16_size(text + at, size));
@@ -257,7 +257,8 @@ static bool is_markdown(const struct buffer *text, size_t i)
     char c = (char)text->data[i];
     bool is_first = i == 0 || text->data[i - 1] == '\n';
     bool is_link = i + 2 < text->size && memcmp(text->data + i, "://", 3) == 0;
-    return is_link || strchr("\\*_~`|<>[", c) != NULL || (is_first && strchr("-+#", c) != NULL);
+    return is_link || strchr("\\*_~`|<>[", c) != nullptr ||
+           (is_first && strchr("-+#", c) != nullptr);
 }
 
 static void write_discord(const struct format_options *options,
@@ -286,8 +287,8 @@ static void escape_for_slack(const struct buffer *text, struct buffer *out)
 {
     for (size_t i = 0; i < text->size; i++) {
         uint8_t c = text->data[i];
-        const char *entity = c == '&' ? "&amp;" : c == '<' ? "&lt;" : c == '>' ? "&gt;" : NULL;
-        if (entity == NULL)
+        const char *entity = c == '&' ? "&amp;" : c == '<' ? "&lt;" : c == '>' ? "&gt;" : nullptr;
+        if (entity == nullptr)
             write_u8(out, c);
         else if (out->size + strlen(entity) <= SLACK_SIZE_MAX)
             write_text(out, entity);
@@ -310,7 +311,7 @@ static void write_slack(const struct format_options *options, const struct notif
     json_write_bool(writer, "unfurl_links", false);
     json_write_bool(writer, "unfurl_media", false);
     json_begin_array(writer, "blocks");
-    json_begin_object(writer, NULL);
+    json_begin_object(writer, nullptr);
     json_write_text(writer, "type", "section");
     json_begin_object(writer, "text");
     json_write_text(writer, "type", "plain_text");
@@ -326,7 +327,7 @@ static void write_slack(const struct format_options *options, const struct notif
 static bool has_markup(const char *word, size_t size)
 {
     for (size_t i = 0; i < size; i++) {
-        if (strchr("\\*_~`|<>[]&:", word[i]) != NULL)
+        if (strchr("\\*_~`|<>[]&:", word[i]) != nullptr)
             return true;
     }
     return false;

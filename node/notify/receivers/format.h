@@ -19,9 +19,9 @@
 struct format_options {
     const struct receiver *receiver;
     const char *topic; // for ntfy
-    const char *click; // for ntfy: dashboard URL without its last slash; NULL or "": none
+    const char *click; // for ntfy: dashboard URL without its last slash; nullptr or "": none
     const char *pool;  // name of the pool
-    const char *node;  // name of the node; NULL: none
+    const char *node;  // name of the node; nullptr: none
     uint64_t number;   // message number; unchanged when the message is resent
     struct now now;    // used to mark a delayed message as such
 };

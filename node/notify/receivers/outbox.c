@@ -56,7 +56,7 @@ static void kind_field(struct codec *codec, uint8_t version, const struct notify
         "worker_unprofitable", "problem",     "solved",     "block",          "payment",
         "best_share",          "summary",     "test",       "chain_replaced", "deep_fork"};
     char name[NOTIFY_KIND_SIZE];
-    snprintf(name, sizeof(name), "%s", *kind == NULL ? "" : (*kind)->name);
+    snprintf(name, sizeof(name), "%s", *kind == nullptr ? "" : (*kind)->name);
     if (version == 1) {
         unsigned number = codec_enum(codec, "kind", 0, sizeof(numbered) / sizeof(numbered[0]));
         *kind = notify_kind_find(numbered[number]);
@@ -64,7 +64,7 @@ static void kind_field(struct codec *codec, uint8_t version, const struct notify
         codec_text(codec, "kind", name, sizeof(name));
         *kind = notify_kind_find(name);
     }
-    codec_require(codec, *kind != NULL);
+    codec_require(codec, *kind != nullptr);
 }
 
 static void message_fields(struct codec *codec, struct waiting_message *waiting)
@@ -165,7 +165,7 @@ static int rank_of(const struct outbox_item *waiting, const struct outbox_queue 
     if (queue->keeps_order)
         return 1;
     int first = waiting->is_guest ? 4 : 1;
-    if (kind->level == NOTIFY_INFO && kind->end == NULL)
+    if (kind->level == NOTIFY_INFO && kind->end == nullptr)
         return first + 2;
     return kind->subject == NOTIFY_OF_COINS ? first + 1 : first;
 }
@@ -183,10 +183,10 @@ static bool may_send(const struct outbox *outbox, const struct outbox_item *wait
 static const struct outbox_item *find_first(const struct outbox *outbox,
                                             const struct outbox_queue *queue)
 {
-    const struct outbox_item *first = NULL;
+    const struct outbox_item *first = nullptr;
     for (size_t i = 0; i < outbox->count; i++) {
         if (is_of(outbox, i, queue) &&
-            (first == NULL || rank_of(outbox->items[i], queue) < rank_of(first, queue)) &&
+            (first == nullptr || rank_of(outbox->items[i], queue) < rank_of(first, queue)) &&
             may_send(outbox, outbox->items[i]))
             first = outbox->items[i];
     }
@@ -197,7 +197,7 @@ const struct waiting_message *outbox_find_first(const struct outbox *outbox,
                                                 const struct outbox_queue *queue)
 {
     const struct outbox_item *first = find_first(outbox, queue);
-    return first == NULL ? NULL : lend(outbox, first);
+    return first == nullptr ? nullptr : lend(outbox, first);
 }
 
 // Chooses the message to send in place of the disputed one. The others take turns, because the
@@ -205,7 +205,7 @@ const struct waiting_message *outbox_find_first(const struct outbox *outbox,
 static const struct outbox_item *find_probe(const struct outbox *outbox,
                                             const struct outbox_queue *queue)
 {
-    const struct outbox_item *oldest = NULL;
+    const struct outbox_item *oldest = nullptr;
     for (size_t i = 0; i < outbox->count; i++) {
         const struct outbox_item *waiting = outbox->items[i];
         if (!is_of(outbox, i, queue) || waiting->number == queue->dispute.number ||
@@ -213,7 +213,7 @@ static const struct outbox_item *find_probe(const struct outbox *outbox,
             continue;
         if (waiting->number > queue->dispute.probe)
             return waiting;
-        oldest = oldest == NULL ? waiting : oldest;
+        oldest = oldest == nullptr ? waiting : oldest;
     }
     return oldest;
 }
@@ -240,12 +240,12 @@ struct outbox *outbox_new(struct store *store)
     if (record_each(store, &walk) != FOUND_LATER)
         return outbox;
     outbox_free(outbox);
-    return NULL;
+    return nullptr;
 }
 
 void outbox_free(struct outbox *outbox)
 {
-    if (outbox == NULL)
+    if (outbox == nullptr)
         return;
     for (size_t i = 0; i < outbox->count; i++)
         free(outbox->items[i]);
@@ -353,19 +353,19 @@ const struct waiting_message *outbox_take(const struct outbox *outbox, struct ou
                                           struct now now)
 {
     if (queue->state != OUTBOX_READY || queue->waiting == 0 || !mono_is_due(queue->next_at, now))
-        return NULL;
+        return nullptr;
     const struct outbox_item *next =
-        queue->dispute.state == OUTBOX_PROBING ? find_probe(outbox, queue) : NULL;
-    if (next != NULL) {
+        queue->dispute.state == OUTBOX_PROBING ? find_probe(outbox, queue) : nullptr;
+    if (next != nullptr) {
         queue->dispute.probe = next->number;
     } else {
         cancel_probe(queue);
         next = find_first(outbox, queue);
-        queue->has_only_guests = next != NULL && next->is_guest;
+        queue->has_only_guests = next != nullptr && next->is_guest;
     }
-    queue->state = next == NULL ? OUTBOX_READY : OUTBOX_SENDING;
-    queue->sending = next == NULL ? 0 : next->number;
-    return next == NULL ? NULL : lend(outbox, next);
+    queue->state = next == nullptr ? OUTBOX_READY : OUTBOX_SENDING;
+    queue->sending = next == nullptr ? 0 : next->number;
+    return next == nullptr ? nullptr : lend(outbox, next);
 }
 
 // Moves the dispute on by one answer. Returns OUTBOX_REFUSED instead of OUTBOX_DISPUTED once the

@@ -109,7 +109,7 @@ struct outbox_queue {
 
 struct outbox;
 
-// Loads the messages of the last run. store is borrowed. NULL if the store cannot be read.
+// Loads the messages of the last run. store is borrowed. nullptr if the store cannot be read.
 struct outbox *outbox_new(struct store *store);
 void outbox_free(struct outbox *outbox);
 // Stores a copy of the message. If the queue is then too long, its least urgent message is dropped.
@@ -121,10 +121,10 @@ void outbox_open_queue(const struct outbox *outbox, struct outbox_queue *queue);
 void outbox_withdraw(struct outbox *outbox,
                      bool (*is_withdrawn)(void *context, const struct notify_message *message),
                      void *context);
-// The most urgent message; NULL: none.
+// The most urgent message; nullptr: none.
 const struct waiting_message *outbox_find_first(const struct outbox *outbox,
                                                 const struct outbox_queue *queue);
-// The next message, if the queue may send now; else NULL. outbox_answered must follow.
+// The next message, if the queue may send now; else nullptr. outbox_answered must follow.
 const struct waiting_message *outbox_take(const struct outbox *outbox, struct outbox_queue *queue,
                                           struct now now);
 // Takes the answer to the message of outbox_take, and sets the time of the next attempt.

@@ -15,7 +15,7 @@ struct roster_entry {
     struct receiver_id id, group, place;
     uint64_t missed;            // it got no message up to this number
     struct wall_time gone_at;   // 0 while it exists
-    struct outbox_queue *queue; // during an update; NULL if it is gone
+    struct outbox_queue *queue; // during an update; nullptr if it is gone
 };
 
 struct roster {
@@ -67,7 +67,7 @@ static void load(struct roster *roster, const struct buffer *saved)
     codec_version(&codec, VERSION);
     codec_count(&codec, "count", &count, ENTRIES_MAX);
     for (size_t i = 0; i < count && codec_is_ok(&codec); i++) {
-        struct roster_entry entry = {.queue = NULL};
+        struct roster_entry entry = {.queue = nullptr};
         entry_fields(&codec, &entry);
         if (codec_is_ok(&codec))
             append(roster, entry);
@@ -87,12 +87,12 @@ struct roster *roster_new(struct store *store, struct outbox *outbox,
     if (found != FOUND_LATER)
         return roster;
     roster_free(roster);
-    return NULL;
+    return nullptr;
 }
 
 void roster_free(struct roster *roster)
 {
-    if (roster == NULL)
+    if (roster == nullptr)
         return;
     free(roster->entries);
     free(roster);
@@ -121,7 +121,7 @@ static void pass_on(struct roster *roster, const struct roster_entry *gone, bool
     uint64_t oldest = outbox_oldest_number(roster->outbox, gone->id);
     for (size_t i = 0; i < roster->count && oldest != 0; i++) {
         struct roster_entry *heir = &roster->entries[i];
-        if (heir->queue == NULL || heir->missed < oldest || !is_same(heir->group, gone->group) ||
+        if (heir->queue == nullptr || heir->missed < oldest || !is_same(heir->group, gone->group) ||
             (needs_same_place && !is_same(heir->place, gone->place)))
             continue;
         outbox_pass(roster->outbox, gone->id, heir->missed, heir->queue);
@@ -135,7 +135,7 @@ static void pass_on(struct roster *roster, const struct roster_entry *gone, bool
 static void pass_all_on(struct roster *roster, bool needs_same_place)
 {
     for (size_t i = 0; i < roster->count; i++) {
-        if (roster->entries[i].queue == NULL)
+        if (roster->entries[i].queue == nullptr)
             pass_on(roster, &roster->entries[i], needs_same_place);
     }
 }
@@ -150,7 +150,7 @@ static struct roster_change forget(struct roster *roster, struct now now)
     int64_t limit_ms = book_clock_reached(roster->clock, now).ms - ROSTER_KEEP_MS;
     for (size_t i = 0; i < roster->count; i++) {
         struct roster_entry entry = roster->entries[i];
-        bool is_gone = entry.queue == NULL, was_gone = entry.gone_at.ms != 0;
+        bool is_gone = entry.queue == nullptr, was_gone = entry.gone_at.ms != 0;
         if (is_gone != was_gone || (entry.gone_at.ms == UNDATED_MS && now_ms != UNDATED_MS)) {
             entry.gone_at.ms = is_gone ? now_ms : 0;
             roster->has_changed = true;
@@ -161,7 +161,7 @@ static struct roster_change forget(struct roster *roster, struct now now)
             continue;
         }
         change.orphaned += is_gone && !was_gone ? 1 : 0;
-        entry.queue = NULL;
+        entry.queue = nullptr;
         ids[kept] = entry.id;
         roster->entries[kept++] = entry;
     }

@@ -20,10 +20,10 @@ struct roster_member {
 
 struct roster;
 
-// All are borrowed. NULL if the store cannot be read.
+// All are borrowed. nullptr if the store cannot be read.
 struct roster *roster_new(struct store *store, struct outbox *outbox,
                           const struct book_clock *clock);
-void roster_free(struct roster *roster); // NULL is allowed
+void roster_free(struct roster *roster); // nullptr is allowed
 
 struct roster_change {
     size_t orphaned; // receivers that are gone now, and whose messages wait for an heir

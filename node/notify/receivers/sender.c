@@ -34,7 +34,7 @@ struct sender {
     void *context;
     struct buffer body;
     struct http_exchange *exchange;
-    struct net_lane *lane; // NULL for HTTP
+    struct net_lane *lane; // nullptr for HTTP
     struct sender_job *job;
 };
 
@@ -52,17 +52,17 @@ struct sender *sender_new(struct http_client *client, const struct receiver *rec
 
 void sender_cancel(struct sender *sender)
 {
-    if (sender != NULL && sender->job != NULL)
+    if (sender != nullptr && sender->job != nullptr)
         atomic_store(&sender->job->is_cancelled, true);
 }
 
 void sender_free(struct sender *sender, int64_t wait_ms)
 {
-    if (sender == NULL)
+    if (sender == nullptr)
         return;
     http_exchange_cancel(sender->exchange);
     sender_cancel(sender);
-    sender->answered = NULL;
+    sender->answered = nullptr;
     (void)net_lane_free(sender->lane, wait_ms); // a blocked thread uses only its own data
     buffer_clear(&sender->body);
     free(sender);
@@ -70,7 +70,7 @@ void sender_free(struct sender *sender, int64_t wait_ms)
 
 static void report(struct sender *sender, const struct outbox_answer *answer)
 {
-    if (sender->answered != NULL)
+    if (sender->answered != nullptr)
         sender->answered(sender->context, answer);
 }
 
@@ -82,7 +82,7 @@ static void on_http(void *context, const struct http_answer *http)
     // Discord quotes no URL, and its reasons contain a word of its path: webhooks.
     if (sender->receiver->kind != RECEIVER_DISCORD)
         url_hide_in(answer.text, sender->receiver->url);
-    sender->exchange = NULL;
+    sender->exchange = nullptr;
     buffer_clear(&sender->body);
     report(sender, &answer);
 }
@@ -94,7 +94,7 @@ static bool start_http(struct sender *sender)
     struct http_call request = {
         .url = receiver->url,
         .party = NET_PARTY_OWN,
-        .user = has_account ? receiver->user : NULL,
+        .user = has_account ? receiver->user : nullptr,
         .password = receiver->password,
         .user_agent = receiver->kind == RECEIVER_DISCORD ? DISCORD_USER_AGENT : USER_AGENT,
         .body = sender->body.data,
@@ -107,7 +107,7 @@ static bool start_http(struct sender *sender)
         .context = sender,
     };
     sender->exchange = http_client_start(sender->client, &request);
-    return sender->exchange != NULL;
+    return sender->exchange != nullptr;
 }
 
 static void free_job(void *data)
@@ -143,7 +143,7 @@ static void run_program(void *data, struct net_call *)
     char text[PROGRAM_ANSWER_SIZE];
     struct program_call program = {
         .path = job->receiver.url,
-        .proxy_url = job->route.way == CLIENT_WAY_PROXY ? job->route.proxy_url : NULL,
+        .proxy_url = job->route.way == CLIENT_WAY_PROXY ? job->route.proxy_url : nullptr,
         .input = {job->text.data, job->text.size},
         .timeout_ms = PROGRAM_TIMEOUT_MS,
         .is_cancelled = &job->is_cancelled};
@@ -156,9 +156,9 @@ static void on_job(void *context, void *data)
     struct sender *sender = context;
     struct sender_job *job = data;
     struct outbox_answer answer = {.result = OUTBOX_FAILED, .text = "request timed out"};
-    sender->job = NULL;
+    sender->job = nullptr;
     // Without a job, the lane has given up on the thread, which frees the job when it ends.
-    if (job != NULL) {
+    if (job != nullptr) {
         answer = job->answer;
         free_job(job);
     }
@@ -182,7 +182,7 @@ static bool start_job(struct sender *sender)
     sender->job = job;
     if (net_lane_submit(sender->lane, &task))
         return true;
-    sender->job = NULL;
+    sender->job = nullptr;
     free_job(job);
     return false;
 }
@@ -192,5 +192,5 @@ bool sender_start(struct sender *sender, struct buffer *body)
     buffer_clear(&sender->body);
     sender->body = *body;
     *body = buffer_init(body->size_max);
-    return sender->lane != NULL ? start_job(sender) : start_http(sender);
+    return sender->lane != nullptr ? start_job(sender) : start_http(sender);
 }

@@ -27,10 +27,10 @@ typedef void sender_answered(void *context, const struct outbox_answer *answer);
 // receiver and client are borrowed.
 struct sender *sender_new(struct http_client *client, const struct receiver *receiver,
                           sender_answered *answered, void *context);
-// Makes a running mail or program end soon, before sender_free waits for it. NULL is allowed.
+// Makes a running mail or program end soon, before sender_free waits for it. nullptr is allowed.
 void sender_cancel(struct sender *sender);
-// Ends a running request without an answer; waits at most wait_ms for the thread of a mail. NULL is
-// allowed.
+// Ends a running request without an answer; waits at most wait_ms for the thread of a mail. nullptr
+// is allowed.
 void sender_free(struct sender *sender, int64_t wait_ms);
 // Takes over the content of `body`. False if it cannot start; no answer follows then.
 bool sender_start(struct sender *sender, struct buffer *body);

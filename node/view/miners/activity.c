@@ -26,7 +26,7 @@ bool view_activity_step(struct view_workers *list, const struct view *view,
 {
     struct worker_choice choice = {
         .prefix = "", .text = "", .order = "state", .page.end = VIEW_ACTIVE_WORKERS_MAX};
-    choice.heat = has_temperatures ? &view->mining->miners.heat : NULL;
+    choice.heat = has_temperatures ? &view->mining->miners.heat : nullptr;
     for (size_t i = 0; i < WORKER_STATES_COUNT; i++)
         choice.states[i] = i != WORKER_INACTIVE;
     return view_workers_step(list, view, payout, &choice);
@@ -44,8 +44,8 @@ void view_activity(const struct view *view, const struct script *payout,
 {
     const struct miner_book *book = view->books->miner_book;
     struct miner_view miner;
-    *activity = (struct view_activity){.reads_devices = view->mining->miners.devices != NULL};
-    if (payout == NULL)
+    *activity = (struct view_activity){.reads_devices = view->mining->miners.devices != nullptr};
+    if (payout == nullptr)
         miner_book_each(book, view_now(view), add_miner, &activity->figures);
     else if (miner_book_find(book, payout, view_now(view), &miner))
         activity->figures = miner.figures;

@@ -23,7 +23,7 @@ struct view_activity {
     struct view_active_worker workers[VIEW_ACTIVE_WORKERS_MAX]; // those with a problem first
     size_t workers_count;
 };
-// Chooses the workers, without inactive ones. payout: NULL for all addresses.
+// Chooses the workers, without inactive ones. payout: nullptr for all addresses.
 bool view_activity_step(struct view_workers *list, const struct view *view,
                         const struct script *payout, bool has_temperatures);
 // The result points into `list`.

@@ -8,9 +8,9 @@ void view_certificate(const struct view *view, struct view_certificate *certific
     *certificate = (struct view_certificate){
         .has_refused_files = keys.has_refused_keys,
         .has_authority_file = keys.place == V2_AUTHORITY_LEFT_OVER,
-        .is_offline = keys.certificate != NULL,
+        .is_offline = keys.certificate != nullptr,
     };
-    if (keys.certificate == NULL)
+    if (keys.certificate == nullptr)
         return;
     v2_server_key_write(&keys.certificate->server, certificate->server_key);
     certificate->valid_from = keys.certificate->sent.valid_from;

@@ -17,7 +17,7 @@ static_assert(VIEW_CERTIFICATE_SIZE >= MINERS_TLS_PEM_SIZE, "the certificate mus
 static bool read_address(const struct chain_params *params, const char *given,
                          struct script *script, struct error *why)
 {
-    return given != NULL && address_typed_decode_new(params, given, script, why);
+    return given != nullptr && address_typed_decode_new(params, given, script, why);
 }
 
 static void check_addresses(const struct pool *pool, struct view_connect *page)
@@ -26,11 +26,11 @@ static void check_addresses(const struct pool *pool, struct view_connect *page)
     page->chain = pool->chain;
     page->coin_name = chain_title(pool->chain);
     page->has_segwit = chain_has_segwit(pool->chain);
-    page->has_cashaddr = pool->chain->cashaddr_prefix != NULL;
+    page->has_cashaddr = pool->chain->cashaddr_prefix != nullptr;
     page->address_beginnings = pool->chain->address_beginnings;
     if (read_address(pool->chain, page->question->address, &page->payout, &page->address_problem))
         address_encode(pool->chain, &page->payout, page->address);
-    if (pool->aux_chain == NULL)
+    if (pool->aux_chain == nullptr)
         return;
     const struct chain_params *params = &pool->aux_chain->params;
     page->has_aux = true;
@@ -47,7 +47,7 @@ static struct ip ip_of(const char *address)
 {
     struct ip ip;
     const char *colon = strrchr(address, ':');
-    return colon != NULL && ip_parse_host(address, (size_t)(colon - address), &ip)
+    return colon != nullptr && ip_parse_host(address, (size_t)(colon - address), &ip)
                ? ip
                : (struct ip){.family = IP_NONE};
 }
@@ -156,7 +156,7 @@ static void add_session(void *context, const struct stratum_session_line *sessio
 {
     struct view_connect *page = context;
     const char *worker = page->question->worker;
-    if (session->payee == NULL)
+    if (session->payee == nullptr)
         return;
     for (size_t i = 0; i < page->refusals_count; i++) {
         struct view_refusal *refusal = &page->refusals[i];
@@ -168,7 +168,7 @@ static void add_session(void *context, const struct stratum_session_line *sessio
         refusal->is_solved |= ip_equal(&ip, &refusal->ip);
     }
     if (page->address[0] == '\0' || !script_equal(&session->payee->payout, &page->payout) ||
-        (worker != NULL && strcmp(worker, session->worker) != 0))
+        (worker != nullptr && strcmp(worker, session->worker) != 0))
         return;
     page->connections++;
     page->shares += *session->accepted;
@@ -183,13 +183,13 @@ static void begin_page(const struct view *view, const struct connect_question *q
                                   .is_aux_refused = work_refuses_both_coins(&view->mining->work),
                                   .question = question,
                                   .now = view_now(view)};
-    page->is_self_signed = miners->certificate == NULL && miners->tls != NULL;
+    page->is_self_signed = miners->certificate == nullptr && miners->tls != nullptr;
     if (page->is_self_signed && question->may_see_address) // it names all addresses of the machine
         miners_tls_certificate(miners->tls, page->certificate);
     check_addresses(view->pool, page);
     find_own_ip(view, page);
     const struct worker_counts counts =
-        miner_book_count_workers(view->books->miner_book, NULL, page->now);
+        miner_book_count_workers(view->books->miner_book, nullptr, page->now);
     for (size_t i = 0; i < WORKER_STATES_COUNT; i++)
         page->known_workers += counts.of[i];
     stratum_each_refused(miners->stratum, add_refusal, page);
@@ -198,7 +198,7 @@ static void begin_page(const struct view *view, const struct connect_question *q
 bool view_connect_step(struct view_connect *page, const struct view *view,
                        const struct connect_question *question)
 {
-    if (page->chain == NULL)
+    if (page->chain == nullptr)
         begin_page(view, question, page);
     page->question = question;
     return (page->address[0] == '\0' && page->refusals_count == 0) ||

@@ -13,7 +13,7 @@
 #define VIEW_CERTIFICATE_SIZE 16384
 
 struct connect_question {
-    const char *address, *aux_address, *worker; // as typed; NULL: not given
+    const char *address, *aux_address, *worker; // as typed; nullptr: not given
     struct ip client;                           // the requester's address
     bool is_private;      // the requester may see others' miners, and refused user names
     bool may_see_address; // the requester may see the node's public IP address

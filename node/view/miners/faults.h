@@ -25,7 +25,7 @@ struct view_kinds {
 };
 bool view_kinds_step(struct view_kinds *kinds, const struct view *view);
 
-const struct recording *view_recording(const struct view *view);       // NULL: none
+const struct recording *view_recording(const struct view *view);       // nullptr: none
 void view_write_warnings(const struct view *view, struct buffer *out); // see log_warnings.h
 
 #endif

@@ -10,7 +10,7 @@ struct view_misfit view_misfit(const struct view *view, const struct stratum_ref
         [STRATUM_SYMPTOM_DISCONNECTS] = "disconnects"};
     const struct config_list *overrides = &view->config->stratum_device_override;
     struct view_misfit misfit = {.cause = causes[device->symptom]};
-    if (misfit.cause != NULL || device->coinbase_size == 0)
+    if (misfit.cause != nullptr || device->coinbase_size == 0)
         return misfit;
     misfit.cause = device->is_presumed ? "presumed_limit" : "known_limit";
     for (size_t i = 0; i < overrides->count; i++)

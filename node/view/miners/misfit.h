@@ -9,7 +9,7 @@
 #define VIEW_MISFIT_CAUSES    "known_limit presumed_limit invalid_shares no_shares disconnects"
 
 struct view_misfit {
-    const char *cause;  // one of VIEW_MISFIT_CAUSES; NULL if the coinbase is not the reason
+    const char *cause;  // one of VIEW_MISFIT_CAUSES; nullptr if the coinbase is not the reason
     bool is_overridden; // the operator has lifted that limit since
 };
 

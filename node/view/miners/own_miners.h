@@ -20,7 +20,7 @@ struct view_own_miners view_own_miners(const struct view *view);
 bool view_address_change(const struct view *view, struct error *text);
 // The miners that cannot mine here.
 struct stratum_turned_away view_turned_away(const struct view *view);
-// A sentence about the ban that has stopped this worker; NULL if there is none.
+// A sentence about the ban that has stopped this worker; nullptr if there is none.
 const char *view_find_ban(const struct view *view, const struct view_worker *worker);
 
 #endif

@@ -90,7 +90,7 @@ struct view_power view_power(const struct view *view, const struct script *payou
                              const struct view_workers *list)
 {
     struct power_sum sum = {view, view_market(view),
-                            .power.is_enabled = view->mining->miners.devices != NULL};
+                            .power.is_enabled = view->mining->miners.devices != nullptr};
     sum.energy_use.aux_part = view_aux_part(view, payout);
     view_workers_each(list, view, add_device, &sum);
     if (sum.energy_use.watts == 0)

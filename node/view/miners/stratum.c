@@ -14,7 +14,7 @@ struct stratum_totals view_stratum_totals(const struct view *view)
 bool view_is_serving(const struct view *view)
 {
     return !view_stratum_totals(view).is_paused && !view->core->is_stopping &&
-           work_drain_reason(&view->mining->work) == NULL;
+           work_drain_reason(&view->mining->work) == nullptr;
 }
 
 void view_stratum(const struct view *view, struct view_stratum *stratum)
@@ -24,11 +24,11 @@ void view_stratum(const struct view *view, struct view_stratum *stratum)
     *stratum = (struct view_stratum){
         .totals = view_stratum_totals(view),
         .pause_effect = view_pause_effect(view),
-        .is_drained = work_drain_reason(&view->mining->work) != NULL,
-        .workers = miner_book_count_workers(view->books->miner_book, NULL, view_now(view)),
+        .is_drained = work_drain_reason(&view->mining->work) != nullptr,
+        .workers = miner_book_count_workers(view->books->miner_book, nullptr, view_now(view)),
         .authority_key = handshakes_view(miners->handshakes).authority,
     };
-    stratum->hashrate = view_hashrate(view, NULL, stratum->totals.hashrate_10m);
+    stratum->hashrate = view_hashrate(view, nullptr, stratum->totals.hashrate_10m);
     for (size_t i = 0; i < miners->listeners_count; i++) {
         uint16_t port = net_listener_port(miners->listeners[i]);
         if (port != 0) // else a Unix socket
@@ -47,7 +47,7 @@ struct session_choice {
     struct view_sessions *list;
     size_t most;
     struct mono_time now;
-    // Filters; NULL for none.
+    // Filters; nullptr for none.
     const struct script *payout;
     const char *worker;
 };
@@ -56,9 +56,9 @@ struct session_choice {
 static void add_if_chosen(void *context, const struct stratum_session_line *line)
 {
     const struct session_choice *choice = context;
-    if ((choice->payout != NULL &&
-         (line->payee == NULL || !script_equal(choice->payout, &line->payee->payout))) ||
-        (choice->worker != NULL && strcmp(choice->worker, line->worker) != 0))
+    if ((choice->payout != nullptr &&
+         (line->payee == nullptr || !script_equal(choice->payout, &line->payee->payout))) ||
+        (choice->worker != nullptr && strcmp(choice->worker, line->worker) != 0))
         return;
     choice->list->count++;
     shortlist_offer(&choice->list->picks, choice->most,
@@ -91,7 +91,7 @@ bool view_sessions_find(const struct view_sessions *list, const struct view *vie
         return false;
     row->upstream = upstreams_url_of(upstreams, session);
     row->split_obstacle = upstreams_split_obstacle(upstreams, session);
-    row->aux_payout = session->aux_payout != NULL ? *session->aux_payout : (struct script){};
+    row->aux_payout = session->aux_payout != nullptr ? *session->aux_payout : (struct script){};
     return true;
 }
 

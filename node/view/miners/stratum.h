@@ -35,7 +35,7 @@ struct view_sessions {
     struct stratum_walk walk;
     struct shortlist picks;
 };
-// Selects the sessions with this address and worker name; NULL matches any. `page` is a range of
+// Selects the sessions with this address and worker name; nullptr matches any. `page` is a range of
 // positions in the list, which has the highest hashrate first.
 bool view_sessions_step(struct view_sessions *list, const struct view *view,
                         const struct script *payout, const char *worker, struct sorted_range page);
@@ -44,8 +44,8 @@ void view_sessions_clear(struct view_sessions *list);
 // A session, with details that are computed only for the rows of a page.
 struct view_connection {
     struct stratum_session_view session;
-    const char *upstream;       // URL of the fall-back pool that it works for, or NULL
-    const char *split_obstacle; // why a split leaves it out, or NULL
+    const char *upstream;       // URL of the fall-back pool that it works for, or nullptr
+    const char *split_obstacle; // why a split leaves it out, or nullptr
     struct script aux_payout;   // empty without one
 };
 // `place` must be below `count`, and within the page. False if that miner has left since.

@@ -80,7 +80,7 @@ struct view_miners view_miners(const struct view *view, struct sorted_range page
 {
     const struct miner_book *book = view->books->miner_book;
     struct view_miners list = {.items = memory_new(miner_book_count(book), sizeof(*list.items)),
-                               .workers = miner_book_count_workers(book, NULL, view_now(view))};
+                               .workers = miner_book_count_workers(book, nullptr, view_now(view))};
     miner_book_each(book, view_now(view), add_miner, &list);
     sorted_part(list.items, list.count, sizeof(*list.items), compare_miners, page);
     return list;
@@ -137,7 +137,7 @@ size_t view_next_workers(const struct view *view, const struct view_step *step,
 static double state_key(const struct worker_line *line, const struct heat *heat)
 {
     const double span_ms = 1e14; // longer than any time since 1970
-    for (size_t i = 0; heat != NULL && i < heat->count && i < HEAT_LISTED; i++) {
+    for (size_t i = 0; heat != nullptr && i < heat->count && i < HEAT_LISTED; i++) {
         const struct heat_reading *hot = &heat->newest[i].last;
         if (strcmp(hot->name, line->name) != 0)
             continue;
@@ -223,9 +223,9 @@ static bool is_chosen(const struct picking *picking, const struct worker_line *l
     const struct worker_choice *choice = picking->choice;
     struct device_figures figures;
     return choice->states[line->state] &&
-           (choice->name == NULL || strcasecmp(line->name, choice->name) == 0) &&
-           (choice->text[0] == '\0' || strcasestr(line->name, choice->text) != NULL ||
-            strcasestr(line->device, choice->text) != NULL) &&
+           (choice->name == nullptr || strcasecmp(line->name, choice->name) == 0) &&
+           (choice->text[0] == '\0' || strcasestr(line->name, choice->text) != nullptr ||
+            strcasestr(line->device, choice->text) != nullptr) &&
            (!choice->needs_device ||
             devices_find(picking->devices, line->payout, line->name, picking->now, &figures));
 }
@@ -239,7 +239,7 @@ static void prefetch_line(const struct picking *picking, const struct worker_lin
         memory_prefetch(line->share_at, 1);
     if (is_search)
         memory_prefetch(line->device, 1);
-    if (is_search || picking->choice->name != NULL || picking->prefix_size > 0 ||
+    if (is_search || picking->choice->name != nullptr || picking->prefix_size > 0 ||
         (picking->choice->wants_groups && line->has_separator))
         memory_prefetch(line->name, 1);
 }
@@ -301,7 +301,7 @@ static void end_first_walk(struct view_workers *list, size_t page_begin)
     end_group(list);
     shortlist_sort_from(&list->picks, page_begin);
     list->page_begin = page_begin;
-    list->is_done = list->marks == NULL || list->picks.count <= page_begin;
+    list->is_done = list->marks == nullptr || list->picks.count <= page_begin;
     if (list->is_done)
         return;
     size_t count = list->picks.count - page_begin;
@@ -327,7 +327,7 @@ static void name_line(struct view_workers *list, const struct picking *picking,
     const struct worker_mark wanted = {.worker = (uintptr_t)line->worker};
     const struct worker_mark *mark = bsearch(
         &wanted, list->marks, list->picks.count - list->page_begin, sizeof(wanted), compare_marks);
-    if (mark == NULL || !has_prefix(picking, line) || !is_chosen(picking, line))
+    if (mark == nullptr || !has_prefix(picking, line) || !is_chosen(picking, line))
         return;
     keep_name(&list->picked[mark->slot], line);
     list->is_done = --list->unnamed_count == 0;

@@ -62,7 +62,7 @@ size_t view_next_workers(const struct view *view, const struct view_step *step,
 #define VIEW_GROUPS_MAX      100
 
 struct worker_choice {
-    const char *name;   // the whole name, in any letter case; NULL: any
+    const char *name;   // the whole name, in any letter case; nullptr: any
     const char *prefix; // names must begin with it
     bool states[WORKER_STATES_COUNT];
     const char *text;  // must occur in the name or device
@@ -70,7 +70,8 @@ struct worker_choice {
     struct sorted_range page; // the range of the sorted list to read
     bool needs_device;        // only workers whose device has answered
     bool wants_groups;
-    const struct heat *heat; // in the order "state", those that its alert names are first; or NULL
+    const struct heat
+        *heat; // in the order "state", those that its alert names are first; or nullptr
 };
 
 // Two or more workers whose names have the same prefix (worker_group.h).
@@ -103,7 +104,7 @@ struct view_workers {
     size_t marks_capacity;
     size_t unnamed_count; // not 0 during the second walk
 };
-// payout: NULL for all addresses.
+// payout: nullptr for all addresses.
 bool view_workers_step(struct view_workers *list, const struct view *view,
                        const struct script *payout, const struct worker_choice *choice);
 void view_workers_clear(struct view_workers *list);

@@ -40,8 +40,8 @@ static void merge_pairs(struct view_beside *beside)
     size_t kept = 0;
     for (size_t i = 0; i < beside->count; i++) {
         const struct aux_pair *pair = &beside->pairs[i];
-        struct aux_pair *last = kept == 0 ? NULL : &beside->pairs[kept - 1];
-        if (last == NULL || compare_by_payout(last, pair) != 0) {
+        struct aux_pair *last = kept == 0 ? nullptr : &beside->pairs[kept - 1];
+        if (last == nullptr || compare_by_payout(last, pair) != 0) {
             beside->pairs[kept++] = *pair;
             continue;
         }
@@ -56,9 +56,9 @@ void view_beside_init(struct view_beside *beside, const struct view *view, enum 
     const struct aux_pair *pair;
     size_t cursor = 0;
     *beside = (struct view_beside){.coin = coin};
-    if (view->pool->aux_chain == NULL)
+    if (view->pool->aux_chain == nullptr)
         return;
-    while ((pair = aux_book_next(view->books->aux_book, &cursor)) != NULL)
+    while ((pair = aux_book_next(view->books->aux_book, &cursor)) != nullptr)
         add_pair(beside, pair);
     sharechain_each_loose(view->core->sharechain, add_loose, beside);
     if (beside->count > 0)
@@ -94,7 +94,7 @@ static const struct aux_pair *find_pairs(const struct view_beside *beside,
     while (first + *count < beside->count &&
            script_equal(own_side(beside, &beside->pairs[first + *count]), script))
         (*count)++;
-    return *count == 0 ? NULL : &beside->pairs[first];
+    return *count == 0 ? nullptr : &beside->pairs[first];
 }
 
 static double work_of(const struct aux_pair *pairs, size_t count)
@@ -136,14 +136,14 @@ struct aux_outlook {
 static void read_outlook(struct aux_outlook *outlook, const struct view *view)
 {
     const struct mint *mint = view->mining->work.mint;
-    if (mint == NULL || mint->is_aux_solo)
+    if (mint == nullptr || mint->is_aux_solo)
         return;
     struct hash256 epoch = view_epoch(view);
     view_payees_read(view, &epoch, COIN_AUX, &outlook->payees);
     for (size_t i = 0; i < outlook->payees.count; i++)
         outlook->sum += u256_to_double(&outlook->payees.items[i].weight);
     outlook->value_sats = mint->aux_work.value;
-    outlook->outputs_count = mint_outputs(mint, COIN_AUX, NULL, outlook->outputs);
+    outlook->outputs_count = mint_outputs(mint, COIN_AUX, nullptr, outlook->outputs);
 }
 
 static double window_part(const struct aux_outlook *outlook, const struct script *script)
@@ -174,7 +174,7 @@ static void add_address(void *context, const struct view_pair *pair)
 static void count_miner(void *context, const struct stratum_session_line *session)
 {
     struct view_aux_miners *miners = context;
-    if (session->payee == NULL || !script_equal(&session->payee->payout, &miners->payout))
+    if (session->payee == nullptr || !script_equal(&session->payee->payout, &miners->payout))
         return;
     if (session->payee->aux.size == 0)
         miners->unpaid++;
@@ -186,7 +186,7 @@ bool view_aux_miners_step(struct view_aux_miners *miners, const struct view *vie
                           const struct script *payout)
 {
     miners->payout = *payout;
-    return view->pool->aux_chain == NULL ||
+    return view->pool->aux_chain == nullptr ||
            stratum_next_lines(view->mining->miners.stratum, &miners->walk, view_now(view),
                               count_miner, miners);
 }
@@ -199,7 +199,7 @@ static void advise(const struct view *view, const struct view_aux_miners *miners
     bool is_here = miners->paid + miners->unpaid > 0;
     bool has_daemon = view_has_daemon(view, COIN_AUX);
     error_clear(out);
-    bool lacks_work = is_here && view->mining->merged.block_template == NULL;
+    bool lacks_work = is_here && view->mining->merged.block_template == nullptr;
     if (lacks_work && view_lacks_own_work(view, COIN_AUX))
         error_set(out,
                   "Work at this node earns nothing on %s, because no peer lends it a template of "

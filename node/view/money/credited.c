@@ -43,7 +43,7 @@ static double hashes_here(const struct view *view, const struct script *payout, 
     struct now now = view_now(view);
     struct hashes_sum sum = {.since = since - CREDIT_DELAY_S};
     bool is_within_day = wall_seconds(now.wall) - sum.since < 23 * 3600;
-    const struct miner_span span = {is_within_day ? MINER_DAY : MINER_WEEK, now, NULL};
+    const struct miner_span span = {is_within_day ? MINER_DAY : MINER_WEEK, now, nullptr};
     if (!miner_book_each_stretch(view->books->miner_book, payout, &span, add_stretch, &sum))
         return HUGE_VAL;
     return sum.hashes;

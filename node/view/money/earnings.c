@@ -19,7 +19,7 @@
 static struct odds_block mined_block(const struct view *view, enum coin coin)
 {
     const struct mint *mint = view->mining->work.mint;
-    if (mint == NULL)
+    if (mint == nullptr)
         return (struct odds_block){0, 0};
     bool is_aux = coin == COIN_AUX;
     return (struct odds_block){ledger_block_work(is_aux ? mint->aux_work.bits : mint->header_bits),
@@ -30,7 +30,7 @@ double view_network_difficulty(const struct view *view)
 {
     const struct mint *mint = view->mining->work.mint;
     struct u256 target;
-    if (mint == NULL || !target_expand(mint->header_bits, &target))
+    if (mint == nullptr || !target_expand(mint->header_bits, &target))
         return 0;
     return target_to_difficulty(&target, pow_algorithm(view->pool->chain->pow));
 }
@@ -62,7 +62,7 @@ double view_aux_part(const struct view *view, const struct script *payout)
 {
     struct miner_view miner;
     double part =
-        view->pool->aux_chain == NULL ? 0 : aux_book_paid_part(view->books->aux_book, payout);
+        view->pool->aux_chain == nullptr ? 0 : aux_book_paid_part(view->books->aux_book, payout);
     if (isnan(part) && miner_book_find(view->books->miner_book, payout, view_now(view), &miner))
         part = aux_login_part(&miner);
     return isnan(part) ? 1 : part;
@@ -98,7 +98,7 @@ struct view_prices view_prices(const struct view *view)
     return (struct view_prices){
         .coin = config->coin_price,
         .aux_coin = config->aux_coin_price,
-        .has_aux = view->pool->aux_chain != NULL,
+        .has_aux = view->pool->aux_chain != nullptr,
         .currency = config->currency,
     };
 }
@@ -117,8 +117,8 @@ static double window_part(const struct view *view, const struct script *script,
 static struct hash256 next_epoch(const struct view *view)
 {
     const struct mint *mint = view->mining->work.mint;
-    return mint == NULL || mint->is_solo ? sharechain_tip(view->core->sharechain).id
-                                         : view_epoch(view);
+    return mint == nullptr || mint->is_solo ? sharechain_tip(view->core->sharechain).id
+                                            : view_epoch(view);
 }
 
 static double next_part(const struct view *view, const struct script *script)
@@ -131,7 +131,7 @@ static struct view_outlook make_outlook(const struct view *view, const struct sc
                                         double part, bool is_pending)
 {
     const struct mint *mint = view->mining->work.mint;
-    if (mint == NULL)
+    if (mint == nullptr)
         return (struct view_outlook){
             .explanation =
                 "No work yet: the node waits for a block template, or is still syncing."};
@@ -154,7 +154,7 @@ static struct view_outlook make_outlook(const struct view *view, const struct sc
         return outlook;
     }
     struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
-    size_t count = mint_outputs(mint, COIN_OWN, NULL, outputs), index = 0;
+    size_t count = mint_outputs(mint, COIN_OWN, nullptr, outputs), index = 0;
     while (index < count && !script_equal(&outputs[index].script, script))
         index++;
     bool is_paid = index < count;
@@ -187,7 +187,7 @@ struct view_outlook view_outlook(const struct view *view, const struct script *p
     double part = fmax(window_part(view, payout, view_epoch(view), &weights), 0);
     bool is_pending = weights.loose_count > 0 || !u256_is_zero(&weights.credited_after);
     struct view_outlook outlook = make_outlook(view, payout, part, is_pending);
-    if (view->mining->work.mint != NULL && view_choice_is_elsewhere(view, COIN_OWN))
+    if (view->mining->work.mint != nullptr && view_choice_is_elsewhere(view, COIN_OWN))
         outlook.explanation = "Miners here do not work for this pool now. Blocks that other nodes "
                               "find still pay for recorded work.";
     outlook.weights = weights;
@@ -207,13 +207,13 @@ static void read_pools(const struct view *view, bool is_recorded,
     const struct mint *mint = view->mining->work.mint;
     const struct hash256 epoch = next_epoch(view);
     // A node that is alone records no work, so no block of other miners will pay for it.
-    bool is_alone = mint != NULL ? mint->is_alone : !swarm_has_peers(view->mining->swarm);
+    bool is_alone = mint != nullptr ? mint->is_alone : !swarm_has_peers(view->mining->swarm);
     if (is_alone && is_recorded) { // Blocks of the other nodes pay, whatever the jobs here were.
         is_alone = false;
-        mint = NULL;
+        mint = nullptr;
     }
     pools[COIN_AUX] = (struct odds_pool){.outputs = 0};
-    enum coin last = view->pool->aux_chain != NULL ? COIN_AUX : COIN_OWN;
+    enum coin last = view->pool->aux_chain != nullptr ? COIN_AUX : COIN_OWN;
     for (enum coin coin = COIN_OWN; coin <= last; coin++) {
         struct payout_spec spec = payout_spec_of(
             view->pool, header_chain_best(sharechain_headers(view->core->sharechain)), coin);
@@ -221,7 +221,8 @@ static void read_pools(const struct view *view, bool is_recorded,
         *pool = (struct odds_pool){
             .block = estimate_block(view, coin),
             .hashrate = is_alone ? 0 : view_forecast_hashrate(view, coin),
-            .is_unshared = mint != NULL && (coin == COIN_AUX ? mint->is_aux_solo : mint->is_solo),
+            .is_unshared =
+                mint != nullptr && (coin == COIN_AUX ? mint->is_aux_solo : mint->is_solo),
             .counting_s = (double)(EPOCH_LEVELS * view_spacing(view, COIN_OWN)),
             .min_part = (double)spec.min_payout / (double)spec.subsidy,
             .outputs = spec.outputs_max};
@@ -316,7 +317,7 @@ static void add_own_odds(struct view_income *income, const struct view *view,
     double aux_part = rates.aux_shared / rates.shared.hashrate;
     double aux_solo_part = rates.aux_solo / rates.solo;
     if (rates.count > ADDRESSES_MAX) {
-        struct view_parts parts = view_parts(view, NULL, RATE_1H);
+        struct view_parts parts = view_parts(view, nullptr, RATE_1H);
         double shared = rates.all * parts.pool;
         rates.shared =
             (struct odds_miner){shared, .part = shared / fmax(pools[COIN_OWN].hashrate, shared)};
@@ -347,7 +348,8 @@ struct view_income view_income(const struct view *view)
         .block = pools[COIN_OWN].block,
         .payouts_max = odds_payouts_max(&pools[COIN_OWN]),
     };
-    income.first_payment_s = view->mining->work.mint != NULL ? income.newcomer.payment.wait_s : NAN;
+    income.first_payment_s =
+        view->mining->work.mint != nullptr ? income.newcomer.payment.wait_s : NAN;
     add_own_odds(&income, view, pools);
     return income;
 }
@@ -379,7 +381,7 @@ static struct view_solo make_solo(const struct view *view, double hashrate, doub
         .value_sats = mint->coinbase_value,
         .aux_value_sats = aux_hashrate > 0 ? mint->aux_work.value : 0,
         .aux_block_s = mined_block(view, COIN_AUX).work / aux_hashrate,
-        .has_aux = view->pool->aux_chain != NULL,
+        .has_aux = view->pool->aux_chain != nullptr,
         .block_s = block_s,
         .block_chance_day = odds_chance(ODDS_DAY_S, block_s),
         .block_chance_year = odds_chance(ODDS_YEAR_S, block_s),

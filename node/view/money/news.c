@@ -24,7 +24,7 @@ static const char *coin_name(const struct view *view, enum coin coin)
 {
     const char *name = pool_coins_chain(view->pool, coin)->coin;
     const char *unnamed = coin == COIN_AUX ? "aux coins" : "coins";
-    return name != NULL ? name : unnamed;
+    return name != nullptr ? name : unnamed;
 }
 
 struct pair_list {
@@ -84,7 +84,7 @@ static bool find_miners(struct news_walk *walk, const struct script *aux)
     }
     if (end > first)
         return true;
-    if (payments_read_payouts(walk->view->core->store, aux, NULL, &payouts) == FOUND_LATER)
+    if (payments_read_payouts(walk->view->core->store, aux, nullptr, &payouts) == FOUND_LATER)
         return false;
     for (size_t i = 0; i < payouts.count; i++) {
         if (view_mines_here(walk->view, &payouts.items[i]))
@@ -104,7 +104,7 @@ static bool list_pairs(struct news_walk *walk, const struct ledger_block *block)
     if (!aux_book_is_current(book))
         return false;
     if (walk->window.count == 0) {
-        for (size_t cursor = 0; (pair = aux_book_next(book, &cursor)) != NULL;)
+        for (size_t cursor = 0; (pair = aux_book_next(book, &cursor)) != nullptr;)
             add_pair(&walk->window, pair);
         sort_pairs(&walk->window);
     }
@@ -137,7 +137,7 @@ static void see_payment(void *context, const struct view_payment *payment)
         memset(walk->has_visited, 0, sizeof(walk->has_visited));
     const struct view_news news = {
         .payout = payment->payout,
-        .aux_script = walk->coin == COIN_AUX ? &payment->script : NULL,
+        .aux_script = walk->coin == COIN_AUX ? &payment->script : nullptr,
         .coin = coin_name(walk->view, walk->coin),
         .height = payment->height,
         .sats = payment->amount_sats,
@@ -165,7 +165,8 @@ static bool is_wanted(const struct news_walk *walk, const struct ledger_block *b
 {
     const struct view_news_reader *reader = walk->reader;
     const struct view_news head = head_of(walk, block);
-    if (block->outputs == NULL || (reader->wants != NULL && !reader->wants(reader->context, &head)))
+    if (block->outputs == nullptr ||
+        (reader->wants != nullptr && !reader->wants(reader->context, &head)))
         return false;
     if (view_maturity(walk->view, block).is_unconfirmed)
         return walk->is_unconfirmed;
@@ -177,11 +178,11 @@ static bool visit_payments(struct news_walk *walk, const struct ledger_block *bl
 {
     if (!list_pairs(walk, block))
         return false;
-    const struct view_payment_filter filter = {walk->coin, NULL, walk->paid.items,
+    const struct view_payment_filter filter = {walk->coin, nullptr, walk->paid.items,
                                                walk->paid.count};
     const struct view_news head = head_of(walk, block);
     walk->count += view_each_block_payment(walk->view, block, &filter, see_payment, walk);
-    if (walk->reader->finish != NULL)
+    if (walk->reader->finish != nullptr)
         walk->reader->finish(walk->reader->context, &head);
     return true;
 }
@@ -256,7 +257,7 @@ int64_t view_each_new_payment(const struct view *view, enum coin coin, int64_t a
 static const struct block_template *find_borrowed(const struct view *view, enum coin coin)
 {
     const struct block_template *newest = view_work(view).templates[coin];
-    return block_template_is_borrowed(newest) ? newest : NULL;
+    return block_template_is_borrowed(newest) ? newest : nullptr;
 }
 
 static bool is_undecided(const struct view *view, const struct ledger_block *block)
@@ -273,7 +274,7 @@ static int64_t walk_aux_claims(struct news_walk walk, int64_t after)
 {
     const struct view *view = walk.view;
     int64_t last = ledger_last_arrival(view->books->ledger, COIN_AUX);
-    if (last < 0 || view->mining->work.facts.not_synced != NULL)
+    if (last < 0 || view->mining->work.facts.not_synced != nullptr)
         return -1;
     if (after == INT64_MAX)
         return last;
@@ -299,7 +300,7 @@ int64_t view_each_new_unconfirmed(const struct view *view, enum coin coin, int64
                                   const struct view_news_reader *reader)
 {
     const struct block_template *borrowed = find_borrowed(view, coin);
-    if (borrowed == NULL)
+    if (borrowed == nullptr)
         return -1;
     struct news_walk walk = {view, coin, reader, .is_unconfirmed = true};
     if (coin == COIN_AUX)
@@ -316,14 +317,14 @@ int64_t view_each_new_unconfirmed(const struct view *view, enum coin coin, int64
 static const char *worker_of(const struct ledger_block *block)
 {
     const char *point = strchr(block->find.user, '.');
-    return point == NULL ? "" : point + 1;
+    return point == nullptr ? "" : point + 1;
 }
 
 static const char *settled_loss(const struct view *view, const struct ledger_block *block)
 {
     return ledger_loss_is_settled(view->books->ledger, block)
                ? view_loss_sentence(block->loss.verdict)
-               : NULL;
+               : nullptr;
 }
 
 static void visit_find(const struct view *view, const struct ledger_block *block,
@@ -359,7 +360,8 @@ uint64_t view_each_new_block(const struct view *view, enum coin coin, uint64_t a
             continue;
         if (is_undecided(view, block))
             break;
-        if (block_is_taken(block) && !block->find.is_carried && settled_loss(view, block) == NULL)
+        if (block_is_taken(block) && !block->find.is_carried &&
+            settled_loss(view, block) == nullptr)
             visit_find(view, block, visit, context);
         after = block->find.number;
     }
@@ -388,11 +390,11 @@ bool view_block_outcome(const struct view *view, enum coin coin, const struct ha
     if (ledger_last_arrival(view->books->ledger, coin) < 0 ||
         (coin == COIN_AUX && !aux_book_is_current(view->books->aux_book)))
         return false;
-    if (block == NULL || block->state == BLOCK_MATURE)
+    if (block == nullptr || block->state == BLOCK_MATURE)
         return true;
     const struct view_news_reader reader = {.visit = visit, .context = context};
     struct news_walk walk = {view, coin, &reader, .loss = settled_loss(view, block)};
-    bool is_visited = walk.loss != NULL && visit_payments(&walk, block);
+    bool is_visited = walk.loss != nullptr && visit_payments(&walk, block);
     if (is_visited && block_is_found_here(block))
         visit_find(view, block, visit, context);
     clear_walk(&walk);

@@ -11,23 +11,23 @@
 // A payment to an address that mines here, or a block that a miner of this node has found.
 struct view_news {
     const struct script *payout;     // of the miner
-    const struct script *aux_script; // what a payment of the auxiliary chain went to; else NULL
+    const struct script *aux_script; // what a payment of the auxiliary chain went to; else nullptr
     const char *coin;                // "BTC"
     int64_t height;
     uint64_t sats;
     int64_t at_s;          // Unix time of the block
-    const char *user;      // the worker that has found a block; NULL for a payment
+    const char *user;      // the worker that has found a block; nullptr for a payment
     bool is_solo;          // the block pays this miner alone
     bool is_repeated;      // the previous payment again, for another miner with the same aux_script
     bool is_guest;         // a payment to an address that only guests use
     bool is_unconfirmed;   // no current daemon of this node has the block
     struct hash256 id;     // of the block
-    const char *solo_text; // of a find: why the node mined solo; may be NULL
-    const char *loss;      // a sentence on why it pays nothing; NULL: it may still pay
+    const char *solo_text; // of a find: why the node mined solo; may be nullptr
+    const char *loss;      // a sentence on why it pays nothing; nullptr: it may still pay
 };
 typedef void view_news_visit(void *context, const struct view_news *news);
 
-// `wants` and `finish` get only height, id and is_unconfirmed of a block, and may be NULL.
+// `wants` and `finish` get only height, id and is_unconfirmed of a block, and may be nullptr.
 struct view_news_reader {
     bool (*wants)(void *context, const struct view_news *block);
     view_news_visit *visit;

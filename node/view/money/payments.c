@@ -12,8 +12,8 @@
 #define WALK_COST   16                 // of a short walk, in payments
 
 // Describes a payment, whether it comes from a block in memory or from the store's records. The
-// ledger's block decides whether one is solo and mature. block NULL: the ledger has dropped a final
-// block, or the coin is of an earlier pool.
+// ledger's block decides whether one is solo and mature. block nullptr: the ledger has dropped a
+// final block, or the coin is of an earlier pool.
 static struct view_payment describe(const struct view *view, enum coin coin,
                                     const struct script *script, const struct payment *payment,
                                     const struct ledger_block *block)
@@ -26,9 +26,10 @@ static struct view_payment describe(const struct view *view, enum coin coin,
         .txid = payment->txid,
         .height = payment->height,
         .time_s = payment->time,
-        .is_solo = block != NULL && block->is_solo,
-        .maturity = block != NULL ? view_maturity(view, block)
-                                  : view_paid_maturity(view, coin, payment->height, payment->time)};
+        .is_solo = block != nullptr && block->is_solo,
+        .maturity = block != nullptr
+                        ? view_maturity(view, block)
+                        : view_paid_maturity(view, coin, payment->height, payment->time)};
 }
 
 static struct view_payment payment_of(const struct view *view, const struct ledger_block *block,
@@ -44,7 +45,7 @@ struct view_payment view_recorded_payment(const struct view *view, enum coin coi
                                           const struct payment *payment)
 {
     const struct ledger_block *block =
-        coin < COINS_COUNT ? ledger_find(view->books->ledger, coin, &payment->id) : NULL;
+        coin < COINS_COUNT ? ledger_find(view->books->ledger, coin, &payment->id) : nullptr;
     return describe(view, coin, script, payment, block);
 }
 
@@ -73,8 +74,8 @@ static bool is_pair_before(const void *pair, const void *aux)
 }
 
 // Returns the payout script of a miner that matches the filter and is paid by the output `script`.
-// The first `skipped` matches are passed over; NULL if none is left. Only an auxiliary address can
-// belong to several miners.
+// The first `skipped` matches are passed over; nullptr if none is left. Only an auxiliary address
+// can belong to several miners.
 static const struct script *find_miner(const struct view *view, const struct ledger_block *block,
                                        const struct view_payment_filter *filter,
                                        const struct script *script, size_t skipped)
@@ -83,13 +84,13 @@ static const struct script *find_miner(const struct view *view, const struct led
         size_t i = skipped + sorted_index(script, filter->pairs, filter->pairs_count,
                                           sizeof(*filter->pairs), is_pair_before);
         bool is_named = i < filter->pairs_count && script_equal(&filter->pairs[i].aux, script);
-        return is_named ? &filter->pairs[i].payout : NULL;
+        return is_named ? &filter->pairs[i].payout : nullptr;
     }
     const struct script *payout = block->is_solo ? &block->payout_script : script;
     bool is_own_solo = block->is_solo && block_is_found_here(block);
-    bool is_wanted = filter->payout != NULL ? script_equal(payout, filter->payout)
-                                            : is_own_solo || view_mines_here(view, payout);
-    return is_wanted && skipped == 0 ? payout : NULL;
+    bool is_wanted = filter->payout != nullptr ? script_equal(payout, filter->payout)
+                                               : is_own_solo || view_mines_here(view, payout);
+    return is_wanted && skipped == 0 ? payout : nullptr;
 }
 
 size_t view_each_block_payment(const struct view *view, const struct ledger_block *block,
@@ -97,12 +98,12 @@ size_t view_each_block_payment(const struct view *view, const struct ledger_bloc
                                void *context)
 {
     size_t count = 0;
-    assert(block->outputs != NULL || block->outputs_count == 0);
+    assert(block->outputs != nullptr || block->outputs_count == 0);
     for (size_t i = 0; i < block->outputs_count; i++) {
         const struct coinbase_output *output = &block->outputs[i];
         const struct script *payout;
-        for (size_t n = 0; (payout = find_miner(view, block, filter, &output->script, n)) != NULL;
-             n++) {
+        for (size_t n = 0;
+             (payout = find_miner(view, block, filter, &output->script, n)) != nullptr; n++) {
             struct view_payment payment = payment_of(view, block, output);
             payment.payout = payout;
             payment.is_repeated = n > 0;
@@ -153,13 +154,13 @@ static void add_related(struct view_payments *payments, const struct payments_sc
 static bool read_aux_side(struct store *store, struct view_payments *payments)
 {
     struct payments_scripts scripts;
-    if (payments_read_aux_scripts(store, &payments->payees[0].script, NULL, &scripts) ==
+    if (payments_read_aux_scripts(store, &payments->payees[0].script, nullptr, &scripts) ==
         FOUND_LATER)
         return false;
     add_related(payments, &scripts);
     for (size_t i = 1; i < payments->count; i++) {
         struct view_paid *payee = &payments->payees[i];
-        if (payments_read_payouts(store, &payee->script, NULL, &scripts) == FOUND_LATER)
+        if (payments_read_payouts(store, &payee->script, nullptr, &scripts) == FOUND_LATER)
             return false;
         payee->is_shared = scripts.count > 1;
     }
@@ -170,7 +171,7 @@ static bool read_aux_side(struct store *store, struct view_payments *payments)
 static bool read_own_side(struct store *store, struct view_payments *payments)
 {
     struct payments_scripts scripts;
-    if (payments_read_payouts(store, &payments->payees[0].script, NULL, &scripts) == FOUND_LATER)
+    if (payments_read_payouts(store, &payments->payees[0].script, nullptr, &scripts) == FOUND_LATER)
         return false;
     add_related(payments, &scripts);
     return true;
@@ -192,7 +193,7 @@ enum found view_payments_begin(const struct view *view, struct view_payments *pa
                                             .end_s = payments->end_s,
                                             .omits_txids = payments->omits_txids,
                                             .count_max = BATCH_COUNT};
-        payment_walk_resume_script(&payee->walk, &payee->script, NULL);
+        payment_walk_resume_script(&payee->walk, &payee->script, nullptr);
     }
     return FOUND_YES;
 }
@@ -315,7 +316,8 @@ static bool is_unrecorded(const struct view *view, const struct ledger_block *bl
     const struct view_maturity maturity = view_maturity(view, block);
     if (!is_orphaned)
         return maturity.is_unconfirmed;
-    return !block_is_paying(block) && maturity.state != NULL; // only "orphaned" outside the chain
+    return !block_is_paying(block) &&
+           maturity.state != nullptr; // only "orphaned" outside the chain
 }
 
 void view_each_unrecorded_payment(const struct view *view, const struct view_payments *payments,
@@ -334,7 +336,7 @@ void view_each_unrecorded_payment(const struct view *view, const struct view_pay
             for (size_t n = 0; is_wanted && n < block->outputs_count; n++) {
                 const struct coinbase_output *output = &block->outputs[n];
                 if (bsearch(&output->script, scripts, scripts_count, sizeof(scripts[0]),
-                            payments_compare_scripts) == NULL)
+                            payments_compare_scripts) == nullptr)
                     continue;
                 const struct view_payment payment = payment_of(view, block, output);
                 visit(context, &payment);

@@ -18,7 +18,7 @@
 struct view_payment {
     struct script script;
     uint64_t amount_sats;
-    const struct script *payout; // of its miner; NULL for a recorded payment
+    const struct script *payout; // of its miner; nullptr for a recorded payment
     bool is_repeated;            // the previous output again, for another miner that has named it
     // The payment's block
     bool is_aux; // of this pool's auxiliary chain
@@ -34,7 +34,7 @@ typedef void view_payment_visit(void *context, const struct view_payment *paymen
 // or, with COIN_AUX, to the auxiliary scripts of the pairs.
 struct view_payment_filter {
     enum coin coin;
-    const struct script *payout;  // NULL: all that mine at this node
+    const struct script *payout;  // nullptr: all that mine at this node
     const struct aux_pair *pairs; // of these miners, sorted by the auxiliary script
     size_t pairs_count;
 };

@@ -8,7 +8,7 @@
 static struct swarm_view read_swarm(const struct view *view, struct network_stats *stats)
 {
     struct swarm_view swarm = swarm_view(view->mining->swarm);
-    if (swarm.network != NULL)
+    if (swarm.network != nullptr)
         *stats = network_stats(swarm.network);
     return swarm;
 }
@@ -18,7 +18,7 @@ static struct swarm_problem find_problem(const struct view *view)
 {
     struct swarm_problem problem = swarm_problem(view->mining->swarm);
     struct view_proxy proxy = view_proxy(view);
-    if (problem.text == NULL || proxy.is_up)
+    if (problem.text == nullptr || proxy.is_up)
         return problem;
     return (struct swarm_problem){.text = proxy.problem, .advice = proxy.advice};
 }
@@ -31,11 +31,11 @@ struct view_network view_network(const struct view *view)
     struct swarm_view swarm = read_swarm(view, &network.stats);
     struct swarm_progress progress = swarm_progress_of(&network.stats.sync);
     network.peers = network.stats.inbound + network.stats.outbound;
-    size_t reachable = swarm.network != NULL ? network_population(swarm.network) : 0;
+    size_t reachable = swarm.network != nullptr ? network_population(swarm.network) : 0;
     network.nodes = reachable > network.peers ? reachable : network.peers + 1;
     network.progress = (struct view_progress){progress.phase, progress.is_behind,
                                               progress.done_percent, progress.remaining_s};
-    network.phase_text = swarm.network != NULL ? sync_phase_text(progress.phase) : "not begun";
+    network.phase_text = swarm.network != nullptr ? sync_phase_text(progress.phase) : "not begun";
     network.is_synced = !progress.is_behind && network.may_mint;
     network.is_alone = swarm.is_alone;
     network.is_first = swarm.is_first;
@@ -58,12 +58,12 @@ static void find_stop(const struct view *view, struct view_sharechain *chain)
 {
     struct swarm_problem problem = find_problem(view);
     const struct work_plan *plan = &view->mining->work.plan;
-    const char *stopped = plan->jobs == WORK_JOBS_NONE ? plan->text : NULL;
-    chain->may_mint = chain->network.may_mint && stopped == NULL;
+    const char *stopped = plan->jobs == WORK_JOBS_NONE ? plan->text : nullptr;
+    chain->may_mint = chain->network.may_mint && stopped == nullptr;
     if (!chain->network.may_mint)
         error_set(&chain->problem, "%s. %s%s%s", problem.text, swarm_first_advice(&problem),
                   problem.advice, swarm_last_resort(&problem));
-    else if (stopped != NULL)
+    else if (stopped != nullptr)
         error_set(&chain->problem, "%s; the status has details", stopped);
 }
 
@@ -71,7 +71,7 @@ void view_sharechain(const struct view *view, struct view_sharechain *chain)
 {
     struct chain_port_stats port = {.held = 0};
     struct swarm_view swarm = swarm_view(view->mining->swarm);
-    if (swarm.port != NULL)
+    if (swarm.port != nullptr)
         chain_port_stats(swarm.port, &port);
     *chain = (struct view_sharechain){.held = port.held,
                                       .held_bytes = port.held_bytes,
@@ -114,7 +114,7 @@ void view_each_peer(const struct view *view, bool has_addresses, view_peer_visit
     struct network_peer_view next;
     uint32_t cursor = 0;
     struct swarm_view swarm = swarm_view(view->mining->swarm);
-    while (swarm.network != NULL && network_next_peer(swarm.network, &cursor, &next)) {
+    while (swarm.network != nullptr && network_next_peer(swarm.network, &cursor, &next)) {
         struct view_peer peer = {
             .engine = next,
             .way = next.peer.connection.way == PEER_INBOUND ? "inbound" : "outbound",
@@ -135,7 +135,7 @@ void view_each_peer_ban(const struct view *view, view_ban_visit *visit, void *co
     struct mono_time until;
     size_t cursor = 0;
     struct swarm_view swarm = swarm_view(view->mining->swarm);
-    while (swarm.network != NULL &&
+    while (swarm.network != nullptr &&
            peers_next_ban(network_peers(swarm.network), &cursor, &banned, &until))
         visit(context, &banned, (struct wall_time){now.wall.ms + until.ms - now.mono.ms});
 }
@@ -156,7 +156,7 @@ void view_public_nodes(const struct view *view, bool has_address, struct view_pu
     struct public_node others[PEERS_PUBLIC_MAX];
     struct swarm_view swarm = read_swarm(view, &stats);
     *nodes = (struct view_public_nodes){.is_private_pool = swarm.is_private};
-    if (swarm.network == NULL)
+    if (swarm.network == nullptr)
         return;
     const struct peers *peers = network_peers(swarm.network);
     const struct public_node own = {
@@ -187,8 +187,8 @@ struct view_discovery view_discovery(const struct view *view, bool has_address)
     struct view_discovery discovery = {.seeds = view->config->seed.count,
                                        .is_entry_point = view->config->peer_entry};
     struct swarm_view swarm = read_swarm(view, &discovery.stats);
-    discovery.has_identity = swarm.identity != NULL && !hash_is_zero(&swarm.identity->id.hash);
-    discovery.has_begun = swarm.network != NULL;
+    discovery.has_identity = swarm.identity != nullptr && !hash_is_zero(&swarm.identity->id.hash);
+    discovery.has_begun = swarm.network != nullptr;
     discovery.datagrams = swarm.datagrams;
     discovery.router_state = swarm_router_code(swarm_router_state(view->mining->swarm));
     if (swarm.listen_port != 0 && swarm_listens_outside(view->mining->swarm) &&

@@ -26,7 +26,7 @@ struct view_network {
     bool is_alone;                     // it has had no peer for some time
     bool is_first;                     // it is the only node of its pool
     uint64_t blocks_arrived;           // from peers, of the pool's own coin
-    const char *problem, *rule_change; // NULL: none
+    const char *problem, *rule_change; // nullptr: none
 };
 struct view_network view_network(const struct view *view);
 
@@ -84,7 +84,7 @@ struct view_discovery {
     uint16_t listen_port; // 0: none
     struct rendezvous_view rendezvous;
     const char *rendezvous_state, *router_state;
-    const char *advice; // on how to open the peer port; NULL: none is needed
+    const char *advice; // on how to open the peer port; nullptr: none is needed
     // The members below reveal the node's address; id and key do so through the DHT. They are empty
     // if unknown, or without has_address.
     const struct identity *identity;

@@ -38,5 +38,5 @@ struct view_proxy view_proxy(const struct view *view)
     return (struct view_proxy){
         .is_set = proxy->state != NET_PROXY_NONE,
         .is_up = true,
-        .unreached = proxy->unreached_count >= UNREACHED_MIN ? proxy->unreached_reason : NULL};
+        .unreached = proxy->unreached_count >= UNREACHED_MIN ? proxy->unreached_reason : nullptr};
 }

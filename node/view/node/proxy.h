@@ -8,9 +8,9 @@
 struct view_proxy {
     bool is_set;
     bool is_up;          // also true before the proxy's first answer
-    const char *problem; // no capital letter, no full stop; NULL while it is up
+    const char *problem; // no capital letter, no full stop; nullptr while it is up
     const char *advice;
-    const char *unreached; // why it has failed to reach its latest targets; NULL: it has not
+    const char *unreached; // why it has failed to reach its latest targets; nullptr: it has not
 };
 struct view_proxy view_proxy(const struct view *view);
 

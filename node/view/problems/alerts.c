@@ -35,7 +35,7 @@ static struct alert *find(struct alerts *alerts, enum problem_subject subject, e
             alert->problem.coin == coin)
             return alert;
     }
-    return NULL;
+    return nullptr;
 }
 
 static enum own_daemon daemon_of(const struct view *view, enum coin coin)
@@ -82,14 +82,14 @@ static void add(struct alerts *alerts, const struct view_problem *problem, const
     problem_end_sentence(&alert->advice);
 }
 
-// The alert that says why miners do not work for this pool; NULL if none does.
+// The alert that says why miners do not work for this pool; nullptr if none does.
 static struct alert *find_stop(struct alerts *alerts)
 {
     enum work_reason reason = alerts->view->mining->work.plan.reason;
     struct alert *intended = find(alerts, SUBJECT_OPERATOR, COIN_OWN);
     struct alert *source = find(alerts, SUBJECT_SOURCE, COIN_OWN);
     struct alert *peers = find(alerts, SUBJECT_PEERS, COIN_OWN);
-    if (intended != NULL)
+    if (intended != nullptr)
         return intended;
     if (reason == REASON_CLOCK || reason == REASON_DISK)
         return find(alerts, reason == REASON_CLOCK ? SUBJECT_CLOCK : SUBJECT_DISK, COIN_OWN);
@@ -98,8 +98,8 @@ static struct alert *find_stop(struct alerts *alerts)
     if (reason == REASON_NOT_CREDITED)
         return find(alerts, SUBJECT_CREDIT, COIN_OWN);
     if (reason == REASON_NOT_SYNCED || reason == REASON_ALONE || reason == REASON_IN_DOUBT)
-        return peers != NULL ? peers : source;
-    return source == NULL && reason == REASON_NO_LENDER ? peers : source;
+        return peers != nullptr ? peers : source;
+    return source == nullptr && reason == REASON_NO_LENDER ? peers : source;
 }
 
 static struct alert *find_cause(struct alerts *alerts, const struct view_problem *problem)
@@ -110,33 +110,34 @@ static struct alert *find_cause(struct alerts *alerts, const struct view_problem
     struct alert *pool = find(alerts, SUBJECT_FALL_BACK, COIN_OWN);
     // The alert about the fall-back pool comes and goes with the miner's attempts to connect. So
     // only a new node merges the problem of the unserved miner into that alert.
-    if (problem->kind == PROBLEM_MINER_UNSERVED && pool != NULL &&
+    if (problem->kind == PROBLEM_MINER_UNSERVED && pool != nullptr &&
         pool->severity == SEVERITY_LOSS && !firsts_has(&alerts->view->mining->firsts, FIRST_POOL) &&
         !view_has_had_daemon(alerts->view, COIN_OWN))
         return pool;
     if (subject == SUBJECT_OWN || view_problem_row(problem->kind)->list == LIST_OF_BLOCKS)
-        return NULL;
-    if (problem->kind == PROBLEM_PAUSED && find_stop(alerts) == NULL) // of a new node
+        return nullptr;
+    if (problem->kind == PROBLEM_PAUSED && find_stop(alerts) == nullptr) // of a new node
         return find(alerts, SUBJECT_FALL_BACK, COIN_OWN);
     // The plan's reason may be a daemon's fault, but that is not why miners mine solo.
     bool is_resting = alerts->view->mining->work.facts.is_resting;
     struct alert *apart = find(alerts, is_resting ? SUBJECT_CREDIT : SUBJECT_PEERS, COIN_OWN);
-    if (problem->kind == PROBLEM_SOLO && apart != NULL &&
+    if (problem->kind == PROBLEM_SOLO && apart != nullptr &&
         !alerts->view->mining->work.facts.is_disk_full)
         return apart;
     if (subject == SUBJECT_EFFECT ||
         (needs_clock && alerts->view->mining->work.plan.reason == REASON_CLOCK))
         return find_stop(alerts);
     struct alert *same = find(alerts, subject, problem->coin);
-    if (same != NULL || problem->kind != PROBLEM_NO_LENDER)
+    if (same != nullptr || problem->kind != PROBLEM_NO_LENDER)
         return same;
     struct alert *own = find(alerts, SUBJECT_SOURCE, COIN_OWN);
-    if (own != NULL && own->problem.kind == PROBLEM_NO_LENDER)
+    if (own != nullptr && own->problem.kind == PROBLEM_NO_LENDER)
         return own;
     // Miners that go on without the auxiliary coin lose more than the alert about peers suggests.
     const struct mining *mining = alerts->view->mining;
     bool is_half = mining->work.plan.jobs != WORK_JOBS_NONE && problem->coin == COIN_AUX;
-    return swarm_has_peers(mining->swarm) || is_half ? NULL : find(alerts, SUBJECT_PEERS, COIN_OWN);
+    return swarm_has_peers(mining->swarm) || is_half ? nullptr
+                                                     : find(alerts, SUBJECT_PEERS, COIN_OWN);
 }
 
 static void add_effect(struct alert *cause, const struct view_problem *effect)
@@ -190,7 +191,7 @@ static void see(void *context, const struct view_problem *found)
             problem.advice = "This node has had a full node before. Check that it still runs.";
     }
     struct alert *cause = find_cause(alerts, &problem);
-    if (cause != NULL)
+    if (cause != nullptr)
         add_effect(cause, &problem);
     else if (is_usual_at_start(view, found))
         alerts->is_starting = true;
@@ -229,7 +230,7 @@ static const struct problem_action *loan_action(const struct view *view, enum co
         return &choose;
     bool relies_on_lender = config_has_trusted_lenders(view->config) || !view->core->is_built_in;
     return status->lack == BORROW_LACKS_CONNECTION || (relies_on_lender && has_had_work) ? &check
-                                                                                         : NULL;
+                                                                                         : nullptr;
 }
 
 static const struct problem_action *action_of(const struct view *view,
@@ -240,15 +241,15 @@ static const struct problem_action *action_of(const struct view *view,
     const struct problem_kind_row *row = view_problem_row(cause->kind);
     struct view_upstream upstream;
     // A seed that has answered before is more likely off than wrong.
-    if (cause->is_about_seeds && swarm_problem(view->mining->swarm).first_advice == NULL)
+    if (cause->is_about_seeds && swarm_problem(view->mining->swarm).first_advice == nullptr)
         return &change_seeds;
     if (cause->kind == PROBLEM_PAUSED && !view_upstream(view, &upstream))
         return &add_pool;
     bool lacks_loan = cause->kind == PROBLEM_NO_LENDER || cause->kind == PROBLEM_LENDER_LOST;
-    const struct problem_action *of_loan = lacks_loan ? loan_action(view, cause->coin) : NULL;
-    if (of_loan != NULL)
+    const struct problem_action *of_loan = lacks_loan ? loan_action(view, cause->coin) : nullptr;
+    if (of_loan != nullptr)
         return of_loan;
-    return cause->coin == COIN_AUX && row->aux_action != NULL ? row->aux_action : row->action;
+    return cause->coin == COIN_AUX && row->aux_action != nullptr ? row->aux_action : row->action;
 }
 
 static void visit_and_clear(const struct view *view, struct alert *alert, view_alert_visit *visit,
@@ -300,6 +301,6 @@ void view_each_alert(const struct view *view, bool is_private, view_alert_visit 
                 visit_and_clear(view, &alerts.items[i], visit, context);
         }
     }
-    if (alerts.is_starting && find_stop(&alerts) == NULL)
+    if (alerts.is_starting && find_stop(&alerts) == nullptr)
         visit(context, &starting);
 }

@@ -59,7 +59,7 @@ static bool expects_loan(const struct view *view, enum coin coin)
     return (coin == COIN_AUX && has_reached(view, FIRST_AUX_TEMPLATE)) ||
            has_reached(view, FIRST_TEMPLATE) ||
            (coin == COIN_OWN && view->mining->coins[coin].borrowing.lack == BORROW_LACKS_TRUST) ||
-           (view->mining->work.facts.not_synced == NULL && search_of(view) == SEARCH_FOUND &&
+           (view->mining->work.facts.not_synced == nullptr && search_of(view) == SEARCH_FOUND &&
             (!view->core->is_built_in || view->config->lender.count > 0));
 }
 
@@ -171,7 +171,7 @@ static void describe_install(const struct view *view, const struct view_borrowin
     const char *namesake = local_namesake(view->pool->chain);
     error_append(&step->text, " Another program uses its port, %u",
                  (unsigned)view->pool->chain->rpc_port);
-    if (namesake != NULL)
+    if (namesake != nullptr)
         error_append(&step->text,
                      ". If that is %s, install this one alongside. If it is %s itself, enter its "
                      "login in Settings, or paste the commands there again if they installed it",

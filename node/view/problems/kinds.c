@@ -13,8 +13,8 @@ const struct problem_kind_row *view_problem_row(enum problem_kind kind)
 
 const char *view_problem_code(enum problem_kind kind, enum coin coin)
 {
-    return coin == COIN_AUX && kinds[kind]->aux_code != NULL ? kinds[kind]->aux_code
-                                                             : kinds[kind]->code;
+    return coin == COIN_AUX && kinds[kind]->aux_code != nullptr ? kinds[kind]->aux_code
+                                                                : kinds[kind]->code;
 }
 
 enum problem_kind view_problem_of_code(const char *code, enum coin *coin)

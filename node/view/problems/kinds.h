@@ -125,9 +125,9 @@ struct problem_kind_row {
     enum problem_subject subject;
     enum finding (*find)(struct problem_search *search); // asked for each coin that has a code
     enum problem_cost cost;
-    const struct problem_action *action;     // NULL: the manual's list of messages
-    const char *aux_code;                    // NULL: the same for both coins
-    const struct problem_action *aux_action; // NULL: the same for both coins
+    const struct problem_action *action;     // nullptr: the manual's list of messages
+    const char *aux_code;                    // nullptr: the same for both coins
+    const struct problem_action *aux_action; // nullptr: the same for both coins
     enum problem_health health;
     enum problem_list list;
     bool is_notice;        // it is milder than a warning

@@ -40,7 +40,7 @@ static struct findings run(struct problem_search search, enum problem_list list)
     view_backend(search.view, COIN_OWN, mining->coins[COIN_OWN].daemons.backend, &search.daemons);
     clock_view(&mining->clock, mining->work.block_template, &search.clock);
     search.feeds = feeds_view(mining->miners.feeds);
-    search.has_begun = !search.daemons.is_checking || mining->work.block_template != NULL;
+    search.has_begun = !search.daemons.is_checking || mining->work.block_template != nullptr;
     search.text = buffer_init(SIZE_MAX);
     search.advice = buffer_init(SIZE_MAX);
     for (enum problem_kind kind = 0; kind < PROBLEM_KINDS_COUNT; kind++) {
@@ -87,7 +87,7 @@ static void visit_first(void *context, const struct view_problem *problem)
     write_text(&text, problem->text);
     if (!problem->names_upstream && view_upstream_host(first->view, host)) {
         write_format(&text, " Miners work for %s.", host);
-        if (first->is_private && problem->payee == NULL)
+        if (first->is_private && problem->payee == nullptr)
             write_format(&text, " %s", view_upstream_payee(first->view).text);
         shown.is_error = false;
     } else if (problem->kind != PROBLEM_SOLO && view_is_mining_solo(first->view)) {

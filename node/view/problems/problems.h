@@ -28,8 +28,8 @@ struct view_problem {
     bool fails_health;  // according to the row's `health`
     const char *text;   // sentences; the first one names the problem
     const char *advice; // what to do
-    // The user at the fall-back pool, if the problem is about one; else NULL. Not for visitors, so
-    // `text` includes it only in a private search.
+    // The user at the fall-back pool, if the problem is about one; else nullptr. Not for visitors,
+    // so `text` includes it only in a private search.
     const char *payee;
     // The time of the newest incident, or of the last step of a problem that gets worse in steps.
     // Each new time is notified. It is 0 for a problem that is a steady state.
@@ -57,7 +57,7 @@ void view_first_problem(const struct view *view, bool is_private, view_problem_v
 // Miners that work for a fall-back pool count as served.
 struct view_readiness {
     bool is_ready;      // miners are served
-    const char *reason; // why they get no own work of the node; NULL while they do
+    const char *reason; // why they get no own work of the node; nullptr while they do
 };
 struct view_readiness view_readiness(const struct view *view);
 // True if the owner's miners are connected, or probably would be if the node did not turn them

@@ -37,10 +37,10 @@ enum finding problem_find(struct problem_search *search, enum problem_kind kind,
     if (*finding != FINDING_NOT_ASKED)
         return *finding;
     bool has_coin =
-        coin == COIN_OWN || (row->aux_code != NULL && search->view->pool->aux_chain != NULL);
+        coin == COIN_OWN || (row->aux_code != nullptr && search->view->pool->aux_chain != nullptr);
     search->kind = kind;
     search->coin = coin;
-    *finding = has_coin && row->find != NULL ? row->find(search) : FINDING_ABSENT;
+    *finding = has_coin && row->find != nullptr ? row->find(search) : FINDING_ABSENT;
     search->kind = asking;
     search->coin = asking_coin;
     return *finding;

@@ -86,7 +86,7 @@ static void judge_stopped(const struct view *view, struct view_own_miners own,
                   own.stopped + own.mining, own.stopped == 1 ? "is" : "are");
     if (view_address_change(view, &verdict->text))
         verdict->code = "address_changed";
-    else if (nearby.banned_worker != NULL && nearby.recent_bans >= own.stopped)
+    else if (nearby.banned_worker != nullptr && nearby.recent_bans >= own.stopped)
         error_set(&verdict->text, "Worker \"%s\": %s", nearby.banned_worker, nearby.ban_text);
     else
         error_set(

@@ -87,7 +87,7 @@ static void advise(const struct view *view, struct view_borrowing *borrowing, en
             break;
         }
         error_append(advice, "Install %s", program);
-        if (borrowing->product_url != NULL)
+        if (borrowing->product_url != nullptr)
             error_append(advice, " (%s) with the configuration from Settings",
                          borrowing->product_url);
         error_append(advice, ". If it runs on another machine, %s.",
@@ -239,7 +239,7 @@ struct view_borrowing view_borrowing(const struct view *view, enum coin coin)
     borrowing.allows_empty_blocks =
         coin == COIN_OWN && chain_allows_empty_blocks(view->pool->chain);
     const struct chain_params *chain = pool_coins_chain(view->pool, coin);
-    if (chain != NULL) {
+    if (chain != nullptr) {
         borrowing.product = chain->daemon_product;
         borrowing.product_url = chain->daemon_site;
     }
@@ -258,7 +258,7 @@ struct view_borrowing view_borrowing(const struct view *view, enum coin coin)
 
 struct view_lending view_lending(const struct view *view)
 {
-    struct view_lending lending = {.has_aux = view->pool->aux_chain != NULL};
+    struct view_lending lending = {.has_aux = view->pool->aux_chain != nullptr};
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         struct lender_view lender = lender_view(view->mining->coins[coin].lender);
         lending.is_on |= lender.is_on;

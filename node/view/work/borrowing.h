@@ -27,7 +27,7 @@ struct view_borrowing {
     const char *state;  // one of VIEW_BORROW_STATES
     const char *source; // one of VIEW_BORROW_SOURCES
     bool allows_empty_blocks;
-    const char *product, *product_url; // the usual daemon of the coin; the URL may be NULL
+    const char *product, *product_url; // the usual daemon of the coin; the URL may be nullptr
     enum own_daemon own;
     bool is_daemon_alone;                      // it syncs, but has no peers
     const char *daemon;                        // `own` as one of VIEW_OWN_DAEMONS

@@ -18,10 +18,10 @@
 static const struct header_node *find_tip(const struct view *view)
 {
     struct header_chain *headers = sharechain_headers(view->core->sharechain);
-    const struct header_node *tip = view->mining->work.mint != NULL
+    const struct header_node *tip = view->mining->work.mint != nullptr
                                         ? header_chain_find(headers, &view->mining->work.mint->prev)
-                                        : NULL;
-    return tip != NULL ? tip : header_chain_best(headers);
+                                        : nullptr;
+    return tip != nullptr ? tip : header_chain_best(headers);
 }
 
 uint32_t view_blocks_per_level(const struct view *view)
@@ -75,8 +75,8 @@ double view_forecast_hashrate(const struct view *view, enum coin coin)
     double all = fmax(measure(view, &tip, SHORT_PAUSE_S), totals.pool_hashrate_10m);
     const struct mint *mint = view->mining->work.mint;
     // Both averages lag behind miners that have just come from a fall-back pool.
-    if (mint != NULL && !mint->is_alone)
-        all = fmax(all, totals.hashrate_10m * view_parts(view, NULL, RATE_10M).pool);
+    if (mint != nullptr && !mint->is_alone)
+        all = fmax(all, totals.hashrate_10m * view_parts(view, nullptr, RATE_10M).pool);
     // Nodes without a template of the auxiliary chain find none of its blocks.
     return coin == COIN_AUX ? all * aux_book_merged_part(view->books->aux_book) : all;
 }
@@ -122,7 +122,7 @@ struct view_maturity view_paid_maturity(const struct view *view, enum coin coin,
 
 bool view_is_mature(struct view_maturity maturity)
 {
-    return maturity.state != NULL && strcmp(maturity.state, "mature") == 0;
+    return maturity.state != nullptr && strcmp(maturity.state, "mature") == 0;
 }
 
 const char *view_loss_sentence(enum block_loss loss)
@@ -143,7 +143,7 @@ static bool is_cheap_claim(const struct view *view, const struct ledger_block *b
 {
     const struct block_template *in_work = view->mining->merged.block_template;
     return block->coin == COIN_AUX && !block_is_found_here(block) &&
-           (in_work == NULL ||
+           (in_work == nullptr ||
             CLAIM_EASIER_MAX * block->work_expected < ledger_block_work(in_work->bits));
 }
 
@@ -158,7 +158,7 @@ static struct view_maturity outside_chain(const struct view *view, const struct 
     is_orphan |= block_is_paying(block);
     bool is_open = block->state == BLOCK_PENDING && !is_orphan && !block_is_refused(block) &&
                    block->loss.verdict == LOSS_NONE;
-    return (struct view_maturity){.state = is_orphan ? "orphaned" : NULL,
+    return (struct view_maturity){.state = is_orphan ? "orphaned" : nullptr,
                                   .spendable_in_s = -1,
                                   .loss = block_loss_text(block->loss.verdict),
                                   .is_unconfirmed = is_open &&
@@ -189,7 +189,7 @@ struct hash256 view_epoch(const struct view *view)
     const struct mint *mint = view->mining->work.mint;
     struct link_view link;
     bool is_found =
-        mint != NULL && sharechain_link(view->core->sharechain, &mint->info.anchor, &link);
+        mint != nullptr && sharechain_link(view->core->sharechain, &mint->info.anchor, &link);
     while (is_found && link.height > 0 &&
            levels_above(mint_prev_level(mint), link.tip_level) < EPOCH_LEVELS) {
         struct hash256 anchor = link.anchor;

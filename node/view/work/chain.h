@@ -20,19 +20,19 @@ double view_forecast_hashrate(const struct view *view, enum coin coin);
 
 // Where a block stands in its coin's chain.
 struct view_maturity {
-    const char *state; // "in_chain", "mature" or "orphaned"; NULL while unknown
+    const char *state; // "in_chain", "mature" or "orphaned"; nullptr while unknown
     int64_t confirmations;
     int64_t spendable_in_s; // -1 unless the block is in the chain
     // No daemon of the coin works, or the block is disputed. It may be invalid, withheld or stale.
     bool is_unconfirmed;
-    const char *loss; // block_loss_text; NULL unless the block is lost
+    const char *loss; // block_loss_text; nullptr unless the block is lost
 };
 struct view_maturity view_maturity(const struct view *view, const struct ledger_block *block);
 // As view_maturity, for a block of the coin's chain that the ledger no longer has.
 struct view_maturity view_paid_maturity(const struct view *view, enum coin coin, int64_t height,
                                         uint32_t time);
 bool view_is_mature(struct view_maturity maturity);
-// The cause of a loss as a sentence about the block; NULL for LOSS_NONE.
+// The cause of a loss as a sentence about the block; nullptr for LOSS_NONE.
 const char *view_loss_sentence(enum block_loss loss);
 
 // The link whose window the next block pays (E in docs/protocol/protocol.md); the pool's id without

@@ -47,7 +47,7 @@ struct view_choice view_choice(const struct view *view)
         .supply = supplies[plan->supply[STRATUM_ONE_COIN]],
         .merged_supply = supplies[plan->supply[STRATUM_BOTH_COINS]],
         .code = plan_reason_code(plan->reason),
-        .has_aux = view->pool->aux_chain != NULL,
+        .has_aux = view->pool->aux_chain != nullptr,
         .is_behind = work->facts.coins[COIN_OWN].daemon == DAEMON_OFFER_BEHIND,
         .is_aux_behind = work->facts.coins[COIN_AUX].daemon == DAEMON_OFFER_BEHIND};
     bool is_about_aux = plan->reason == REASON_NO_AUX || plan->reason == REASON_AUX_BEHIND;
@@ -102,5 +102,5 @@ const char *view_choice_solo_end(const struct view *view)
     const char *end = ends[view->mining->work.plan.solo_reason];
     if (view->mining->work.facts.is_resting)
         return "this node's rest from the pool ends";
-    return end != NULL ? end : "this node has synced with a peer";
+    return end != nullptr ? end : "this node has synced with a peer";
 }

@@ -30,7 +30,7 @@ bool view_daemon_is_foreign(const struct view *view, enum coin coin,
         return false;
     bool is_locked = daemon->error.code == ERROR_LOGIN || daemon->error.code == ERROR_DENIED;
     return daemon->state == DAEMON_WRONG_CHAIN ||
-           (is_locked && local_namesake(pool_coins_chain(view->pool, coin)) != NULL);
+           (is_locked && local_namesake(pool_coins_chain(view->pool, coin)) != nullptr);
 }
 
 bool view_daemon_has_appeared(const struct view *view, enum coin coin,
@@ -40,7 +40,7 @@ bool view_daemon_has_appeared(const struct view *view, enum coin coin,
         return true;
     if (!view_has_had_daemon(view, coin) &&
         (daemon->is_absent || daemon->state == DAEMON_WRONG_CHAIN ||
-         local_namesake(pool_coins_chain(view->pool, coin)) != NULL))
+         local_namesake(pool_coins_chain(view->pool, coin)) != nullptr))
         return false;
     return daemon->answered_ms_ago >= 0 || daemon->error.code == ERROR_LOGIN;
 }
@@ -83,20 +83,21 @@ static struct backend *backend_of(const struct view *view, enum coin coin)
         return local;
     struct backend_view seen;
     backend_get_view(local, &seen);
-    return seen.daemons_count > 0 && view_daemon_has_appeared(view, coin, &seen.daemons[0]) ? local
-                                                                                            : NULL;
+    return seen.daemons_count > 0 && view_daemon_has_appeared(view, coin, &seen.daemons[0])
+               ? local
+               : nullptr;
 }
 
 bool view_has_daemon(const struct view *view, enum coin coin)
 {
-    return backend_of(view, coin) != NULL;
+    return backend_of(view, coin) != nullptr;
 }
 
 bool view_expects_daemon(const struct view *view, enum coin coin)
 {
     const struct node_daemons *daemons = &view->mining->coins[coin].daemons;
-    return view_has_daemon(view, coin) ||
-           (view_has_had_daemon(view, coin) && !daemons->has_had_url && daemons->backend != NULL);
+    return view_has_daemon(view, coin) || (view_has_had_daemon(view, coin) &&
+                                           !daemons->has_had_url && daemons->backend != nullptr);
 }
 
 bool view_awaits_daemon(const struct view *view, enum coin coin)
@@ -109,7 +110,7 @@ bool view_awaits_daemon(const struct view *view, enum coin coin)
 // the latest step is chosen, so that an open problem of one daemon hides no step of another.
 void view_daemons(const struct view *view, enum coin coin, struct view_daemons *daemons)
 {
-    daemons->active = daemons->warning = daemons->notice = NULL;
+    daemons->active = daemons->warning = daemons->notice = nullptr;
     view_backend(view, coin, backend_of(view, coin), &daemons->backend);
     for (size_t i = 0; i < daemons->backend.daemons_count; i++) {
         struct daemon_view *daemon = &daemons->backend.daemons[i];
@@ -121,13 +122,13 @@ void view_daemons(const struct view *view, enum coin coin, struct view_daemons *
         bool is_near = daemon->expiry_s - wall_seconds(view_now(view).wall) <= EXPIRY_REMINDER_S;
         int64_t reminder_s =
             daemon->expiry_s - (is_near ? EXPIRY_REMINDER_S : DAEMON_EXPIRY_NOTICE_S);
-        if (daemons->warning == NULL ? error_is_set(&daemon->warning)
-                                     : reminder_s > daemons->reminder_s) {
+        if (daemons->warning == nullptr ? error_is_set(&daemon->warning)
+                                        : reminder_s > daemons->reminder_s) {
             daemons->warning = daemon->warning.text;
             daemons->expiry_s = daemon->expiry_s;
             daemons->reminder_s = reminder_s;
         }
-        if (daemons->notice == NULL && error_is_set(&daemon->notice))
+        if (daemons->notice == nullptr && error_is_set(&daemon->notice))
             daemons->notice = daemon->notice.text;
     }
 }

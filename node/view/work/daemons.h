@@ -32,9 +32,9 @@ void view_backend(const struct view *view, enum coin coin, struct backend *backe
 // The texts point into the struct.
 struct view_daemons {
     struct backend_view backend; // all zero without a daemon
-    const char *active;          // URL of the daemon whose templates are in use, or NULL
-    const char *warning;         // of a daemon that is too old or expires, or NULL
-    const char *notice;          // of the first daemon that reports another warning, or NULL
+    const char *active;          // URL of the daemon whose templates are in use, or nullptr
+    const char *warning;         // of a daemon that is too old or expires, or nullptr
+    const char *notice;          // of the first daemon that reports another warning, or nullptr
     int64_t expiry_s;            // with `warning`: the Unix time at which that daemon expires, or 0
     int64_t reminder_s;          // with an expiry: the Unix time of the latest reminder that is due
 };

@@ -19,6 +19,6 @@ struct view_hashrate view_hashrate(const struct view *view, const struct script 
     const struct mint *mint = view->mining->work.mint;
     struct view_parts parts = view_parts(view, payout, RATE_10M);
     double here = hashrate_10m * (1 - parts.foreign);
-    bool is_all_solo = parts.pool == 0 || (mint != NULL && mint->is_alone);
+    bool is_all_solo = parts.pool == 0 || (mint != nullptr && mint->is_alone);
     return (struct view_hashrate){here, is_all_solo ? here : hashrate_10m * parts.solo};
 }

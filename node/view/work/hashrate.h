@@ -17,7 +17,7 @@ struct view_parts {
     double solo;    // by the miners' choice
     double foreign; // for a fall-back pool that pays by itself
 };
-// The parts of the average over this span. payout: NULL for all addresses.
+// The parts of the average over this span. payout: nullptr for all addresses.
 struct view_parts view_parts(const struct view *view, const struct script *payout,
                              enum rate_span span);
 
@@ -26,7 +26,7 @@ struct view_hashrate {
     double here; // for this pool, or solo
     double solo; // the solo part of `here`; all of it while the node is alone
 };
-// Divides the devices' average of ten minutes. payout: NULL for all addresses.
+// Divides the devices' average of ten minutes. payout: nullptr for all addresses.
 struct view_hashrate view_hashrate(const struct view *view, const struct script *payout,
                                    double hashrate_10m);
 

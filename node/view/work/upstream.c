@@ -44,7 +44,7 @@ void view_upstream_hide_users(struct view_upstream *upstream)
 {
     error_clear(&upstream->payee);
     for (size_t i = 0; i < upstream->pools_count; i++)
-        upstream->pools[i].user = NULL;
+        upstream->pools[i].user = nullptr;
 }
 
 bool view_upstream_rejecting(const struct view *view, char host[VIEW_HOST_SIZE],

@@ -20,7 +20,7 @@ struct view_upstream_pool {
 
 struct view_upstream {
     bool is_away;         // miners work for another pool, or are about to
-    const char *reason;   // why the node has no own work; NULL if it has
+    const char *reason;   // why the node has no own work; nullptr if it has
     const char *pool;     // URL of the pool in use; "" if none provides work
     struct error problem; // why miners that need a pool have none; else clear
     struct error warning; // why a pool does not suit some miners; else clear

@@ -39,7 +39,7 @@ static const char *explain_branch(const struct view_next_block *block,
 {
     if (block->mint->is_alone)
         return "while this node mines solo, a block pays only the miner that finds it";
-    if (plan == NULL)
+    if (plan == nullptr)
         return "the pool records no work at the moment: a block pays only the miner that finds it";
     if (block->is_solo && block->coin == COIN_AUX)
         return "no work counts for this coin yet: a block pays only the miner that finds it";
@@ -72,7 +72,7 @@ static const char *explain_branch(const struct view_next_block *block,
 struct view_next_block view_next_block(const struct view *view, enum coin coin)
 {
     const struct mint *mint = view->mining->work.mint;
-    if (mint == NULL)
+    if (mint == nullptr)
         return (struct view_next_block){.coin = coin};
     bool is_own = coin == COIN_OWN;
     struct view_next_block block = {
@@ -195,7 +195,7 @@ bool view_job(const struct view *view, struct view_job *job)
 {
     const struct block_template *block_template = view->mining->work.block_template;
     const struct mint *mint = view->mining->work.mint;
-    if (mint == NULL || hash_is_zero(&view->mining->work.prev) ||
+    if (mint == nullptr || hash_is_zero(&view->mining->work.prev) ||
         view_choice_is_in_reserve(view, COIN_OWN))
         return false;
     *job = (struct view_job){
@@ -210,7 +210,8 @@ bool view_job(const struct view *view, struct view_job *job)
         .is_detached = mint->is_detached && !mint->is_alone,
         .is_alone = mint->is_alone,
         .has_blocks_left = mint->is_solo && !mint->is_detached,
-        .expected_s = expected_s(view, COIN_OWN, block_template == NULL ? 0 : block_template->bits),
+        .expected_s =
+            expected_s(view, COIN_OWN, block_template == nullptr ? 0 : block_template->bits),
         .has_aux = mint->has_aux_work,
     };
     if (job->has_blocks_left)
@@ -225,7 +226,7 @@ static void add_device(void *context, const struct stratum_session_line *session
 {
     struct view_coinbase *coinbase = context;
     size_t i = 0;
-    if (session->payee == NULL)
+    if (session->payee == nullptr)
         return;
     struct stratum_device device = stratum_line_device(session);
     while (i < coinbase->limits_count && (strcmp(coinbase->limits[i].kind, device.kind) != 0 ||
@@ -262,7 +263,7 @@ bool view_template(const struct view *view, const struct view_coinbase *counted,
 {
     const struct node_work *work = &view->mining->work;
     struct view_daemons daemons;
-    if (work->block_template == NULL || work->mint == NULL)
+    if (work->block_template == nullptr || work->mint == nullptr)
         return false;
     view_daemons(view, COIN_OWN, &daemons);
     struct view_borrowing borrowing = view_borrowing(view, COIN_OWN);

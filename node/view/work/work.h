@@ -8,8 +8,8 @@
 #include "sharechain/sharechain.h"
 
 struct view_work {
-    const struct block_template *templates[COINS_COUNT]; // the newest; NULL: none
-    const struct mint *mint;                             // the newest; NULL before the first
+    const struct block_template *templates[COINS_COUNT]; // the newest; nullptr: none
+    const struct mint *mint;                             // the newest; nullptr before the first
     bool is_served;                                      // miners get it
     int64_t behind_ms; // since a new block appeared that has no work yet; else 0
 };

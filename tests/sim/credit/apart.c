@@ -189,7 +189,7 @@ void scenario_apart(const struct scenario_run *run)
         struct scenario_run one = *run;
         if (scenario_is_listed(scenes[i].name, run->except))
             continue;
-        one.notes = NULL;
+        one.notes = nullptr;
         for (one.seed = RUNS * (run->seed - 1) + 1; one.seed != RUNS * run->seed + 1; one.seed++)
             play(one, &scenes[i], &outcome, &totals);
         report_scene(run->report, &scenes[i], &outcome);

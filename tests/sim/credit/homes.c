@@ -65,12 +65,12 @@ void homes_make_club(struct homes *homes)
 // home has the first as its seed.
 void homes_add_node(struct homes *homes, unsigned home, struct habit habit)
 {
-    const struct home_node *last = homes->count > 0 ? &homes->nodes[homes->count - 1] : NULL;
+    const struct home_node *last = homes->count > 0 ? &homes->nodes[homes->count - 1] : nullptr;
     const struct swarm_node *first =
-        last != NULL && last->home == home ? last->node->swarm_node : NULL;
+        last != nullptr && last->home == home ? last->node->swarm_node : nullptr;
     bool is_reachable = homes->count < SWARM_SEEDS || home % 3 == 0;
     struct host_options options = {.nat = is_reachable ? NAT_NONE : NAT_PORT_RESTRICTED};
-    if (first != NULL) {
+    if (first != nullptr) {
         first->host->nat = NAT_NONE;
         options =
             (struct host_options){.address = first->host->endpoint.address, .port = SIM_PORT + 1};
@@ -93,7 +93,7 @@ static void judge_all(struct homes *homes)
 {
     homes->judged_ms = homes_now_ms(homes);
     for (struct home_node *at = homes->nodes; at < homes->nodes + homes->count; at++) {
-        if (at->node->chain != NULL && full_node_is_current(at->node))
+        if (at->node->chain != nullptr && full_node_is_current(at->node))
             true_loss_judge(&at->loss, at->node);
     }
 }
@@ -130,7 +130,7 @@ static void judge_strike(struct homes *homes, struct home_node *at)
     homes->rests += rests;
     homes->unfair_rests += rests && percent <= ALLOWED_PERCENT;
     homes->outage_strikes += outage_part > OUTAGE_PART;
-    if (homes->run->notes != NULL)
+    if (homes->run->notes != nullptr)
         fprintf(homes->run->notes,
                 "  day %5.2f, home %u: %s, count %u; sampled loss %.1f %%%s, true loss %.1f %%, "
                 "%.0f %% of it in outages\n",
@@ -171,7 +171,7 @@ static void look(void *context)
     sim_at(homes->net->swarm.sim, 1000 * (now_ms + LOOK_MS), look, homes);
     for (struct home_node *at = homes->nodes; at < homes->nodes + homes->count; at++) {
         double hashrate = hashrate_at(&at->habit, now_ms);
-        if (at->node->chain == NULL)
+        if (at->node->chain == nullptr)
             continue;
         if (at->node->miner.hashrate != hashrate)
             miner_set_hashrate(at->node, hashrate);
@@ -199,12 +199,12 @@ static void apply_faults(struct homes *homes, struct home_node *at)
     node->swarm_node->host->partition =
         has[HOME_FAULT_LINE] || has[HOME_FAULT_APART] ? 1 + at->home : 0;
     node_daemon_set_stalled(node, has[HOME_FAULT_STALL] || has[HOME_FAULT_LINE]);
-    if (has[HOME_FAULT_OFF] && node->chain != NULL) {
+    if (has[HOME_FAULT_OFF] && node->chain != nullptr) {
         true_loss_judge(&at->loss, node);
         swarm_node_stop(node->swarm_node, HOST_VANISHES);
         full_node_stop(node);
     }
-    if (!has[HOME_FAULT_OFF] && node->swarm_node->network == NULL)
+    if (!has[HOME_FAULT_OFF] && node->swarm_node->network == nullptr)
         full_node_start(node);
 }
 
@@ -221,7 +221,7 @@ static int64_t next_change_ms(const struct homes *homes, int64_t until_ms)
 
 static bool is_online(const struct full_node *node)
 {
-    return node->chain != NULL && node->swarm_node->host->partition == 0;
+    return node->chain != nullptr && node->swarm_node->host->partition == 0;
 }
 
 // A node whose daemon is behind may keep another tip: it follows no deep fork that the daemon
@@ -246,8 +246,8 @@ static bool is_unsettled(void *context)
         first = first.time == 0 ? tip : first;
         if (!hash_equal(&first.id, &tip.id) || !full_node_is_synced(node))
             return true;
-        has_good_daemon |= node->stalled == NULL;
-        awaits_verdict |= node->stalled != NULL;
+        has_good_daemon |= node->stalled == nullptr;
+        awaits_verdict |= node->stalled != nullptr;
     }
     return has_good_daemon && awaits_verdict;
 }

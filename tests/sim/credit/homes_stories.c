@@ -28,13 +28,13 @@ static const struct trio_coin bitcoin = {"Bitcoin", "bitcoin", FAST_NEVER, 1e21,
 
 static const struct trio_coin *coin_of(const struct scenario_run *run)
 {
-    bool is_bitcoin = run->pool != NULL && strcmp(run->pool, bitcoin.pool) == 0;
+    bool is_bitcoin = run->pool != nullptr && strcmp(run->pool, bitcoin.pool) == 0;
     return is_bitcoin ? &bitcoin : trio_coin_of(run);
 }
 
 static struct homes *begin(const struct scenario_run *run, const struct trio_coin *coin)
 {
-    if (run->notes != NULL)
+    if (run->notes != nullptr)
         fprintf(run->notes, "%s\n", coin->title);
     return homes_new(run, coin);
 }
@@ -256,7 +256,7 @@ static void play_drawn(const struct scenario_run *run, unsigned least, int64_t d
         for (unsigned home = 0; home < (fault_rates[i].is_of_largest ? 1 : count); home++)
             draw_faults(&draw, home, &fault_rates[i]);
     }
-    if (run->notes != NULL)
+    if (run->notes != nullptr)
         print_plan(draw.homes, run->notes);
     homes_run_until(draw.homes, draw.end_ms + RIPENING_MS);
     // In a short run, one stall may cost more than that.

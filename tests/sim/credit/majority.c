@@ -137,7 +137,7 @@ static size_t report_watch(const struct scenario_run *run, const struct attack *
     play(trio, attack, run->is_small ? WINDOWS_SMALL : WINDOWS);
     report_at_least(run->report, name_row(attack, "income").text, income_percent(victim, COIN_OWN),
                     percent, attack->income_min);
-    if (trio->net->pool.aux_chain != NULL)
+    if (trio->net->pool.aux_chain != nullptr)
         report_at_least(run->report, name_row(attack, "auxiliary income").text,
                         income_percent(victim, COIN_AUX), percent, attack->income_min);
     int64_t told_us =
@@ -163,7 +163,7 @@ static size_t report_control(const struct scenario_run *run, const struct attack
         report_at_least(run->report, name.text, income, percent, LONG_RUN_MIN);
     else
         report_value(run->report, name.text, income, percent);
-    if (trio->net->pool.aux_chain != NULL)
+    if (trio->net->pool.aux_chain != nullptr)
         report_value(run->report, name_row(attack, "auxiliary income without it").text,
                      income_percent(trio->large, COIN_AUX), percent);
     size_t faults = trio->failed_meetings + full_net_honest_banned(trio->net);
@@ -183,7 +183,7 @@ static bool applies(const struct scenario_run *run, const struct attack *attack)
 void scenario_majority(const struct scenario_run *run)
 {
     size_t faults = 0;
-    if (run->notes != NULL)
+    if (run->notes != nullptr)
         fprintf(run->notes, "%s\n", trio_coin_of(run)->title);
     for (size_t i = 0; i < sizeof attacks / sizeof attacks[0]; i++) {
         if (!applies(run, &attacks[i]))

@@ -66,12 +66,12 @@ static void surge(struct trio *trio)
 static void outage(struct trio *trio)
 {
     struct full_net *net = trio->net;
-    const struct full_node *only = draw_below(trio, 3) == 0 ? NULL : draw_node(trio);
+    const struct full_node *only = draw_below(trio, 3) == 0 ? nullptr : draw_node(trio);
     trio_connect(trio);
     sim_run_ms(net->swarm.sim, MINUTE_MS);
     for (unsigned i = 0; i < net->count; i++)
         net->nodes[i]->swarm_node->host->partition =
-            only == NULL || only == net->nodes[i] ? i + 1 : 0;
+            only == nullptr || only == net->nodes[i] ? i + 1 : 0;
     sim_run_ms(net->swarm.sim, (int64_t)trio_draw(trio, 1000, HOUR_MS));
     for (size_t i = 0; i < net->count; i++) {
         if (net->nodes[i]->swarm_node->host->partition != 0)
@@ -105,7 +105,7 @@ static void restore(struct trio *trio)
     struct backup backup = {.store = store_memory_new()};
     bool has_chain = draw_below(trio, 3) > 0;
     for (; has_chain && backup.table < STORE_TABLES_COUNT; backup.table++)
-        raw_each(node->store, backup.table, NULL, 0, copy_entry, &backup);
+        raw_each(node->store, backup.table, nullptr, 0, copy_entry, &backup);
     skip_up_to(trio, 2.5);
     full_node_stop(node);
     store_close(node->store);

@@ -117,7 +117,7 @@ static void play(const struct scenario_run *run, struct outage outage, struct ou
     const struct loss_sums sums = others_minutes(homes, from_ms);
     snprintf(what, sizeof what, "%u times, %s, %s: credit erased", outage.ratio,
              outage.nodes == 1 ? "one node" : "two nodes", outage.is_club ? "club" : "public");
-    if (run->notes != NULL)
+    if (run->notes != nullptr)
         fprintf(run->notes,
                 "  %u times, daemon %.1f min late: chains of %.0f and %.0f min; "
                 "they lose %.1f of %.0f min, %.1f only on Dogecoin; %u strikes\n",
@@ -162,7 +162,7 @@ static void play_all(const struct scenario_run *run, struct outage_totals *total
 void scenario_outage(const struct scenario_run *run)
 {
     struct outage_totals totals = {.least_kept_minutes = INFINITY};
-    if (run->notes != NULL)
+    if (run->notes != nullptr)
         fprintf(run->notes, "%s\n", trio_coin_of(run)->title);
     if (run->is_small) {
         play(run, (struct outage){10, 1, true, 5 * MINUTE_MS, 0}, &totals);

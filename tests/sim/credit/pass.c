@@ -24,12 +24,13 @@ static void fetch_share(struct fetch fetch, const struct hash256 *id)
     struct share_view view;
     if (fetch.depth++ == FETCH_DEPTH || !sharechain_share(fetch.from, id, &view))
         return;
-    if (view.is_link ? find_entry_link(fetch.to, id) != NULL : sharechain_has_share(fetch.to, id))
+    if (view.is_link ? find_entry_link(fetch.to, id) != nullptr
+                     : sharechain_has_share(fetch.to, id))
         return;
     fetch_share(fetch, &view.anchor);
     // Each grain would try the refused links again, and the time would grow exponentially.
-    if (find_entry_link(fetch.from, &view.anchor) != NULL &&
-        find_entry_link(fetch.to, &view.anchor) == NULL)
+    if (find_entry_link(fetch.from, &view.anchor) != nullptr &&
+        find_entry_link(fetch.to, &view.anchor) == nullptr)
         return;
     struct buffer share = buffer_init(SHARE_SIZE_MAX);
     struct buffer body = buffer_init(CHAIN_BODY_MAX);
@@ -37,12 +38,13 @@ static void fetch_share(struct fetch fetch, const struct hash256 *id)
                     sharechain_each_included(fetch.from, id, fetch_grain, &fetch) == FOUND_YES &&
                     sharechain_body_bytes(fetch.from, id, &body) == FOUND_YES;
     if (sharechain_share_bytes(fetch.from, id, &share) == FOUND_YES)
-        sharechain_add_share(fetch.to, &(struct share_arrival){.source = PEER,
-                                                               .bytes = share.data,
-                                                               .size = share.size,
-                                                               .body = has_body ? body.data : NULL,
-                                                               .body_size = body.size,
-                                                               .is_sync = true});
+        sharechain_add_share(fetch.to,
+                             &(struct share_arrival){.source = PEER,
+                                                     .bytes = share.data,
+                                                     .size = share.size,
+                                                     .body = has_body ? body.data : nullptr,
+                                                     .body_size = body.size,
+                                                     .is_sync = true});
     buffer_clear(&share);
     buffer_clear(&body);
 }
@@ -56,6 +58,6 @@ void pass_new_share(const struct full_node *from, struct full_node *to,
                     const struct made_share *made)
 {
     if (maker_add(to->chain, made, PEER) != VERDICT_VALID ||
-        (made->body != NULL && find_entry_link(to->chain, &made->id) == NULL))
+        (made->body != nullptr && find_entry_link(to->chain, &made->id) == nullptr))
         pass_share(from, to, &made->id);
 }

@@ -19,7 +19,7 @@ static const struct trio_coin coins[TRIO_COINS_COUNT] = {
 const struct trio_coin *trio_coin_of(const struct scenario_run *run)
 {
     for (const struct trio_coin *coin = coins; coin < coins + TRIO_COINS_COUNT; coin++) {
-        bool is_named = run->pool != NULL && strcmp(run->pool, coin->pool) == 0;
+        bool is_named = run->pool != nullptr && strcmp(run->pool, coin->pool) == 0;
         if (coin->fast == FAST_NEVER ? is_named : run->fast != FAST_NEVER)
             return coin;
     }
@@ -66,9 +66,9 @@ struct trio *trio_new(const struct scenario_run *run, bool has_watches)
                           .window_ms = net->pool.window_blocks * level_ms};
     net->deliver = stranger_deliver;
     net->watch_context = trio;
-    trio->small = trio_add_node(net, NULL, has_watches);
-    trio->large = trio_add_node(net, NULL, has_watches);
-    trio->stranger = trio_add_node(net, NULL, false);
+    trio->small = trio_add_node(net, nullptr, has_watches);
+    trio->large = trio_add_node(net, nullptr, has_watches);
+    trio->stranger = trio_add_node(net, nullptr, false);
     trio->small->miner.finds_all_grains = true;
     miner_set_hashrate(trio->small, coin->hashrate * SMALL_PART);
     miner_set_hashrate(trio->large, coin->hashrate * (1 - SMALL_PART));
@@ -109,7 +109,7 @@ static bool lacks_agreement(void *context)
     const struct full_net *net = context;
     struct link_view former = {}, tip;
     for (size_t i = 0; i < net->count; i++) {
-        if (net->nodes[i]->chain == NULL)
+        if (net->nodes[i]->chain == nullptr)
             continue;
         tip = sharechain_tip(net->nodes[i]->chain);
         if (former.time != 0 && !hash_equal(&former.id, &tip.id))
@@ -124,7 +124,7 @@ void trio_disconnect(struct trio *trio)
     struct full_net *net = trio->net;
     trio->failed_meetings += !sim_run_while(net->swarm.sim, AGREEMENT_MS, lacks_agreement, net);
     for (size_t i = 0; i < net->count; i++) {
-        if (net->nodes[i]->swarm_node->network != NULL)
+        if (net->nodes[i]->swarm_node->network != nullptr)
             swarm_node_stop(net->nodes[i]->swarm_node, HOST_CRASHES);
     }
 }

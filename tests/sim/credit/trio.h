@@ -61,7 +61,8 @@ struct trio {
 const struct trio_coin *trio_coin_of(const struct scenario_run *run);
 // The built-in pool of a coin, without nodes. By default, miners find only links.
 struct full_net *trio_coin_net(const struct scenario_run *run, const struct trio_coin *coin);
-// Adds a node with an open chain, whose miner has one address on each chain. options may be NULL.
+// Adds a node with an open chain, whose miner has one address on each chain. options may be
+// nullptr.
 struct full_node *trio_add_node(struct full_net *net, const struct host_options *options,
                                 bool has_watch);
 // A new pool, in which only the honest nodes mine.

@@ -15,7 +15,7 @@ struct field {
 };
 
 // clang-format off
-#define FIELD(type, name) {#name, offsetof(struct type, name), sizeof((struct type *)NULL)->name}
+#define FIELD(type, name) {#name, offsetof(struct type, name), sizeof((struct type *)nullptr)->name}
 // clang-format on
 
 static const struct field share_fields[ALTER_FIELDS] = {

@@ -32,7 +32,7 @@ static bool begin(struct search_node *node, const struct branch_plan *plan, stru
     uint32_t height = sharechain_tip_height(chain);
     struct link_view fork;
     mint_release(branch->mint);
-    branch->mint = NULL;
+    branch->mint = nullptr;
     if (height < plan->depth || !sharechain_link_at(chain, height - plan->depth, &fork))
         return false;
     const struct header_node *best = header_chain_best(sharechain_headers(chain));
@@ -54,7 +54,7 @@ static bool begin(struct search_node *node, const struct branch_plan *plan, stru
     set_bits(
         pool, branch->mint,
         retarget_ease(pool, faulty_bits_after(chain, &fork), header_level(prev), fork.tip_level));
-    faulty_set_body(branch->mint, NULL, 0);
+    faulty_set_body(branch->mint, nullptr, 0);
     return true;
 }
 
@@ -117,7 +117,7 @@ static bool extend(struct search_node *node, struct fault *fault)
     struct made_share made;
     bool is_cheap = branch->links_count >= plan->late_links;
     date(node, plan, branch);
-    faulty_set_body(mint, NULL, 0);
+    faulty_set_body(mint, nullptr, 0);
     if (!find(node->search, mint, MAKER_LINK, is_cheap ? plan->id_bits + LINK_ID_BITS : 0, &made))
         return false;
     send(node, fault, plan->route == ROUTE_PUSH ? ROUTE_SERVE : plan->route, &made);
@@ -142,7 +142,7 @@ static bool prepare(struct search_node *node, struct fault *fault)
     int64_t spare = plan->late_links == 0 ? 0 : SIDE_LINKS;
     bool is_too_deep = plan->depth + SPARE_LINKS > node->full->pool->horizon + spare;
     bool is_old = branch->fork_height + spare < lowest && !is_too_deep;
-    if ((branch->mint == NULL || is_old) && !begin(node, plan, branch))
+    if ((branch->mint == nullptr || is_old) && !begin(node, plan, branch))
         return false;
     while (branch->links_count < plan->late_links ||
            (plan->late_links > 0 && branch->mint->info.link_height < lowest)) {
@@ -196,7 +196,7 @@ size_t branch_choose(const struct branch *branch, const struct sharechain *chain
         branch->grains_count < BRANCH_GRAINS_MAX ? branch->grains_count : BRANCH_GRAINS_MAX;
     size_t count = 0;
     struct link_view fork;
-    if (branch->mint == NULL || branch->mint->is_detached ||
+    if (branch->mint == nullptr || branch->mint->is_detached ||
         branch->fork_height + SIDE_LINKS < lowest ||
         !sharechain_link_at(chain, branch->fork_height, &fork) ||
         !hash_equal(&fork.id, &branch->fork))

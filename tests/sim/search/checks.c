@@ -59,7 +59,7 @@ static bool screening_share(void *context, struct full_node *full, const struct 
     struct share_view view;
     if (search->is_secret)
         return false;
-    if (!share->is_own || share->is_announced || full->port == NULL)
+    if (!share->is_own || share->is_announced || full->port == nullptr)
         return true;
     const struct search_node *node = search_node_of(search, full);
     if (!search_is_honest(node) || !sharechain_share(full->chain, &share->id, &view))

@@ -49,7 +49,8 @@ static double proof_us(const struct pool *pool)
 void costs_add_honest(struct search *search, const struct new_share *share)
 {
     search->honest_bytes += (double)(share->size + SHARE_EXTRA_BYTES);
-    search->honest_bytes += share->body != NULL ? (double)(share->body_size + LINK_EXTRA_BYTES) : 0;
+    search->honest_bytes +=
+        share->body != nullptr ? (double)(share->body_size + LINK_EXTRA_BYTES) : 0;
     search->honest_us += proof_us(&search->net->pool) + MESSAGE_US + RECORD_US;
 }
 

@@ -19,7 +19,7 @@ static bool is_aimed_at(const struct search *search, const struct fault *fault,
                         const struct host *host)
 {
     // Faults apply to honest nodes only. Hosts beyond the plan are new addresses of faulty peers.
-    if (host == NULL || host->index >= search->plan.nodes_count ||
+    if (host == nullptr || host->index >= search->plan.nodes_count ||
         !search_is_honest(&search->nodes[host->index]))
         return false;
     return fault->plan->victim == PLAN_ANY || fault->plan->victim == (int)host->index;
@@ -41,7 +41,7 @@ static void delay(struct search_node *node, const struct wire_message *message, 
     struct kept_message *kept = keep(node->full->swarm_node, message);
     struct kept_message **at = &search->delayed;
     kept->due_ms = search->now_ms + ms;
-    while (*at != NULL && (*at)->due_ms <= kept->due_ms)
+    while (*at != nullptr && (*at)->due_ms <= kept->due_ms)
         at = &(*at)->next;
     kept->next = *at;
     *at = kept;
@@ -49,7 +49,7 @@ static void delay(struct search_node *node, const struct wire_message *message, 
 
 static void send_delayed(struct search *search)
 {
-    while (search->delayed != NULL && search->delayed->due_ms <= search->now_ms) {
+    while (search->delayed != nullptr && search->delayed->due_ms <= search->now_ms) {
         struct kept_message *kept = search->delayed;
         search->delayed = kept->next;
         if (kept->from->host->life == kept->life) {
@@ -112,9 +112,10 @@ static void remember(struct search_node *node, struct fault *fault,
 static bool make_stale(struct search_node *node, struct fault *fault, struct wire_message *message,
                        struct buffer *out)
 {
-    const struct wire_message *old = fault->remembered == NULL ? NULL : &fault->remembered->message;
+    const struct wire_message *old =
+        fault->remembered == nullptr ? nullptr : &fault->remembered->message;
     struct peer_message now, earlier;
-    if (old == NULL || old->type != message->type ||
+    if (old == nullptr || old->type != message->type ||
         !peer_message_decode(old->type, old->data, old->size, &earlier) ||
         !peer_message_decode(message->type, message->data, message->size, &now)) {
         remember(node, fault, message);
@@ -141,9 +142,9 @@ static uint32_t last_unchecked(const struct search_node *node, const struct sear
 {
     const struct sharechain *chain = node->full->chain;
     const struct sharechain *other =
-        search_is_up(receiver) ? sharechain_other(receiver->full->chain) : NULL;
+        search_is_up(receiver) ? sharechain_other(receiver->full->chain) : nullptr;
     struct link_view first, link;
-    if (other == NULL || sharechain_root_height(other) == 0 ||
+    if (other == nullptr || sharechain_root_height(other) == 0 ||
         !sharechain_link_at(chain, sharechain_whole_from(other), &first))
         return 0;
     uint32_t height = first.height;
@@ -288,7 +289,7 @@ static bool act_once(struct search_node *node, struct fault *fault)
     enum fault_kind kind = fault->plan->kind;
     if (kind == FAULT_BRANCH)
         return branch_yield(node, fault);
-    if (kind == FAULT_REPLAY && fault->remembered == NULL)
+    if (kind == FAULT_REPLAY && fault->remembered == nullptr)
         return false;
     if (kind == FAULT_REPLAY)
         send_to_victims(node, fault, fault->remembered->message, wire_tap_send);
@@ -360,7 +361,7 @@ void faulty_end(struct search *search)
         free(search->faults[i].remembered);
         mint_release(search->faults[i].branch.mint);
     }
-    while (search->delayed != NULL) {
+    while (search->delayed != nullptr) {
         struct kept_message *kept = search->delayed;
         search->delayed = kept->next;
         free(kept);

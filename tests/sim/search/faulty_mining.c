@@ -65,7 +65,7 @@ void faulty_add(struct search_node *node, const struct made_share *made, bool is
                                           .bytes = made->bytes,
                                           .size = made->size,
                                           .body = made->body,
-                                          .body_size = made->body == NULL ? 0 : made->body_size};
+                                          .body_size = made->body == nullptr ? 0 : made->body_size};
     node->search->is_secret = is_secret;
     sharechain_add_share(node->full->chain, &arrival);
     node->search->is_secret = false;
@@ -75,7 +75,7 @@ void faulty_add(struct search_node *node, const struct made_share *made, bool is
 void faulty_push_share(struct search_node *node, const struct fault *fault,
                        const struct made_share *made)
 {
-    const struct peer_message message = {.type = made->body == NULL ? PEER_SHARE : PEER_LINK,
+    const struct peer_message message = {.type = made->body == nullptr ? PEER_SHARE : PEER_LINK,
                                          .share = {made->bytes, made->size},
                                          .body = {made->body, made->body_size}};
     faulty_push(node, fault, &message);
@@ -106,9 +106,9 @@ static bool renew(struct search_node *node, struct mint **mint)
 {
     mint_release(*mint);
     *mint = miner_mint(node->full);
-    if (*mint != NULL)
+    if (*mint != nullptr)
         apply_faults(node, *mint);
-    return *mint != NULL;
+    return *mint != nullptr;
 }
 
 // Keeps the mint for the next grain: a new one sorts all uncredited grains, as only a link needs.
@@ -117,7 +117,7 @@ static void find_share(struct search_node *node, struct mint **mint)
     struct search *search = node->search;
     struct share share;
     struct made_share made;
-    bool is_reused = *mint != NULL;
+    bool is_reused = *mint != nullptr;
     if (!is_reused && !renew(node, mint))
         return;
     double weight = work_of(&(*mint)->grain_target);
@@ -133,7 +133,7 @@ static void find_share(struct search_node *node, struct mint **mint)
     made_share_clear(&made);
     if (is_link) {
         mint_release(*mint);
-        *mint = NULL;
+        *mint = nullptr;
     }
 }
 
@@ -169,7 +169,7 @@ void faulty_mine_each_second(struct search *search)
         double mined = full_node_is_synced(node->full) ? hashes * search->plan.faulty_mining : 0;
         search->savings += hashes - mined;
         node->until_share -= mined / next_grain_work(node->full->chain);
-        struct mint *mint = NULL;
+        struct mint *mint = nullptr;
         while (node->until_share < 0) {
             find_share(node, &mint);
             node->until_share -= log(1 - random_unit(&search->random));
@@ -202,9 +202,9 @@ void faulty_invent(struct search_node *node, struct fault *fault)
     struct made_share made;
     struct hash256 grain = invent_id(random);
     uint64_t kind = random_below(random, 4);
-    if (*mint == NULL)
+    if (*mint == nullptr)
         *mint = miner_mint(node->full);
-    if (kind == 0 || *mint == NULL) {
+    if (kind == 0 || *mint == nullptr) {
         announce_invented(node, fault);
         return;
     }

@@ -155,7 +155,7 @@ void honest_begin(struct search *search)
     search->level = 1;
     for (size_t i = 0; i < search->plan.nodes_count; i++) {
         struct search_node *node = &search->nodes[i];
-        if (node->full->chain == NULL)
+        if (node->full->chain == nullptr)
             continue;
         full_node_start(node->full);
         node->has_joined = true;

@@ -72,12 +72,12 @@ static const struct pool_row *find_pool(const char *name)
         if (strcmp(pools[i].name, name) == 0)
             return &pools[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 bool plan_has_pool(const char *name)
 {
-    return find_pool(name) != NULL;
+    return find_pool(name) != nullptr;
 }
 
 const char *plan_fast_name(enum plan_fast fast)
@@ -100,7 +100,7 @@ static void draw_pool(struct draw *draw, const char *name)
     static const unsigned ages[] = {15, 45, 40}; // young, hours, old
     struct plan *plan = draw->plan;
     const struct pool_row *drawn = &pools[chance(draw, 50) ? 0 : 1];
-    const struct pool_row *pool = name != NULL ? find_pool(name) : drawn;
+    const struct pool_row *pool = name != nullptr ? find_pool(name) : drawn;
     uint32_t window_blocks = pool->window_blocks;
     unsigned age = weighted(draw, ages, COUNT(ages));
     plan->pool = pool->name;
@@ -352,7 +352,7 @@ static struct plan_fault *new_fault(struct plan *plan, enum fault_kind kind)
     return fault;
 }
 
-// `join` is an event for which the fault waits, or NULL.
+// `join` is an event for which the fault waits, or nullptr.
 static struct plan_fault *add_fault(struct draw *draw, enum fault_kind kind,
                                     const struct plan_event *join)
 {
@@ -360,11 +360,11 @@ static struct plan_fault *add_fault(struct draw *draw, enum fault_kind kind,
     int64_t all = (1 << draw->faulty_count) - 1;
     fault->peers = (uint32_t)(chance(draw, 65) ? all : between(draw, 1, all));
     fault->peers <<= draw->members_count;
-    if (chance(draw, join != NULL ? 60 : 20))
+    if (chance(draw, join != nullptr ? 60 : 20))
         fault->victim =
-            (int)(join != NULL ? join->node : random_below(&draw->random, draw->members_count));
-    fault->start_s =
-        join != NULL ? join->end_s - between(draw, 0, 30) : between(draw, PLAN_CALM_S, CONNECTED_S);
+            (int)(join != nullptr ? join->node : random_below(&draw->random, draw->members_count));
+    fault->start_s = join != nullptr ? join->end_s - between(draw, 0, 30)
+                                     : between(draw, PLAN_CALM_S, CONNECTED_S);
     fault->start_s = fault->start_s < PLAN_CALM_S ? PLAN_CALM_S : fault->start_s;
     fault->end_s = fault->start_s + (int64_t)spread(draw, 300, PLAN_END_S);
     fault->end_s = fault->end_s > PLAN_END_S ? PLAN_END_S : fault->end_s;
@@ -379,7 +379,7 @@ static struct plan_fault *add_fault(struct draw *draw, enum fault_kind kind,
 static void add_hoard(struct draw *draw)
 {
     struct plan *plan = draw->plan;
-    struct plan_fault *fault = add_fault(draw, FAULT_WITHHOLD, NULL); // a kind without details
+    struct plan_fault *fault = add_fault(draw, FAULT_WITHHOLD, nullptr); // a kind without details
     plan->faulty_part = 0.25;
     plan->faulty_mining = 0;
     fault->kind = FAULT_BRANCH;
@@ -441,9 +441,9 @@ static void draw_faults(struct draw *draw)
         [FAULT_CLAIM] = 3,  [FAULT_INVENT] = 1,   [FAULT_RECONNECT] = 1};
     const struct plan *plan = draw->plan;
     if (chance(draw, 65))
-        add_fault(draw, FAULT_BRANCH, NULL);
+        add_fault(draw, FAULT_BRANCH, nullptr);
     for (int64_t left = between(draw, 1, 4); left > 0; left--)
-        add_fault(draw, weighted(draw, usual, COUNT(usual)), NULL);
+        add_fault(draw, weighted(draw, usual, COUNT(usual)), nullptr);
     for (size_t i = 0; i < plan->events_count; i++) {
         const struct plan_event *event = &plan->events[i];
         if (event->kind != PLAN_JOIN && event->kind != PLAN_RESTART)

@@ -174,7 +174,7 @@ bool plan_has_pool(const char *name);
 const char *plan_fast_name(enum plan_fast fast);
 // FAST_NEVER for an unknown name.
 enum plan_fast plan_fast_by_name(const char *name);
-// pool: NULL lets the seed draw it. With fast blocks it is always PLAN_CASH_POOL.
+// pool: nullptr lets the seed draw it. With fast blocks it is always PLAN_CASH_POOL.
 void plan_draw(struct plan *plan, uint64_t seed, const char *pool, enum plan_fast fast);
 // Gives honest miners other routers than open and silent ones. The same nodes stay reachable.
 void plan_draw_habits(struct plan *plan, uint64_t seed);

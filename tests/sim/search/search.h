@@ -64,7 +64,7 @@ struct search_node {
 };
 
 struct branch {
-    struct mint *mint; // for shares on its last link; NULL: there is no branch
+    struct mint *mint; // for shares on its last link; nullptr: there is no branch
     struct hash256 fork;
     uint32_t fork_height;
     uint32_t last_time; // of its last link, or of the fork
@@ -135,7 +135,7 @@ static inline bool search_is_honest(const struct search_node *node)
 
 static inline bool search_is_up(const struct search_node *node)
 {
-    return node->full->swarm_node->network != NULL;
+    return node->full->swarm_node->network != nullptr;
 }
 
 static inline size_t search_control_index(const struct search *search)

@@ -39,7 +39,7 @@ static void open_node(struct node_fixture *fixture)
     struct idle_node *node = &fixture->node;
     maker_env_init(&node->env, &fixture->random, 7);
     fixture->clock_s = fixture->pool.genesis_time + 10;
-    if (fixture->pool.aux_chain != NULL)
+    if (fixture->pool.aux_chain != nullptr)
         fixture->aux_work = (struct aux_work){
             .version = 0x620104,
             .prev = {{1}},
@@ -128,13 +128,13 @@ static struct team team_of(uint32_t script)
 
 static struct script aux_script_of(const struct node_fixture *fixture, uint32_t script)
 {
-    bool has_one = fixture->pool.aux_chain != NULL && script % 3 != 0;
+    bool has_one = fixture->pool.aux_chain != nullptr && script % 3 != 0;
     return has_one ? maker_aux_script(script) : (struct script){.size = 0};
 }
 
 static const struct aux_work *aux_work_of(const struct node_fixture *fixture)
 {
-    return fixture->aux_work.height == 0 ? NULL : &fixture->aux_work;
+    return fixture->aux_work.height == 0 ? nullptr : &fixture->aux_work;
 }
 
 static struct made_share make(struct node_fixture *fixture, enum maker_want want, uint32_t script)
@@ -235,7 +235,7 @@ struct hash256 node_fixture_find_block(struct node_fixture *fixture)
 
 void node_fixture_read_shares(struct node_fixture *fixture)
 {
-    ledger_set_tip(fixture->node.books.ledger, COIN_OWN, NULL);
+    ledger_set_tip(fixture->node.books.ledger, COIN_OWN, nullptr);
     while (ledger_follow(fixture->node.books.ledger)) {
     }
 }
@@ -252,7 +252,7 @@ static bool answer_by_headers(struct idle_node *node)
         bool has_id = header_chain_id_at(headers, header_chain_best(headers), questions[i].height,
                                          &id) == FOUND_YES;
         chain_reader_answered(&node->mining.coins[COIN_OWN].blocks.reader, &questions[i],
-                              has_id ? &id : NULL);
+                              has_id ? &id : nullptr);
     }
     return count > 0;
 }
@@ -280,7 +280,7 @@ void node_fixture_place(struct node_fixture *fixture, const struct ledger_block 
     const struct chain_query_question question = {.height = block->height};
     const struct chain_query_tip tip = {
         .height = block->height - 1 + (confirmations < 0 ? -confirmations : confirmations)};
-    ledger_set_tip(node->books.ledger, block->coin, NULL);
+    ledger_set_tip(node->books.ledger, block->coin, nullptr);
     ledger_set_tip(node->books.ledger, block->coin, &tip);
     ledger_questions(node->books.ledger, block->coin, questions, CHAIN_QUERY_QUESTIONS_MAX);
     chain_reader_answered(&node->mining.coins[block->coin].blocks.reader, &question,
@@ -306,7 +306,7 @@ void node_fixture_mint(struct node_fixture *fixture)
         .now = {fixture->clock_s * 1000},
     };
     mint_release(node->mining.work.mint);
-    node->mining.work.mint = NULL;
+    node->mining.work.mint = nullptr;
     assert_int_equal(sharechain_mint(node->sharechain, &spec, &node->mining.work.mint), MINT_OK);
     node->mining.work.prev = best->id;
     node->mining.work.plan.jobs = WORK_JOBS_POOL;
@@ -344,7 +344,7 @@ struct block_template *node_fixture_template(const struct chain_params *params,
              prev, (unsigned long long)value, NODE_FIXTURE_BITS, (long long)height);
     struct json *json = json_parse(text, strlen(text), 64);
     const struct coinbase_needs needs = {.weight = 200000, .sigops = 1600};
-    struct block_template *made = NULL;
+    struct block_template *made = nullptr;
     const char *field = "";
     assert_int_equal(block_template_parse(params, json_root(json), &needs, &made, &field),
                      TEMPLATE_OK);

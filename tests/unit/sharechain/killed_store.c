@@ -94,12 +94,12 @@ static const struct store_kind killed_kind = {
 
 static struct store *disk_open(const struct test_folder *folder)
 {
-    if (folder == NULL)
+    if (folder == nullptr)
         return store_memory_new();
     struct error error = {};
     struct store *disk =
         store_lmdb_open(&(struct store_lmdb_options){.path = folder->path}, &error);
-    if (disk == NULL) {
+    if (disk == nullptr) {
         fprintf(stderr, "%s\n", error.text);
         abort();
     }
@@ -109,7 +109,7 @@ static struct store *disk_open(const struct test_folder *folder)
 struct store *killed_store_new(const struct test_folder *folder)
 {
     struct killed_store *killed = calloc(1, sizeof(*killed));
-    if (killed == NULL)
+    if (killed == nullptr)
         abort();
     killed->base.kind = &killed_kind;
     killed->folder = folder;
@@ -141,7 +141,7 @@ void killed_store_kill(struct store *store, size_t lost)
         write_oldest(killed);
     while (killed->count > 0)
         free(take_late(killed));
-    if (killed->folder != NULL) {
+    if (killed->folder != nullptr) {
         store_close(killed->disk);
         killed->disk = disk_open(killed->folder);
     }
@@ -149,6 +149,6 @@ void killed_store_kill(struct store *store, size_t lost)
     killed->seen = store_memory_new();
     for (int table = 0; table < STORE_TABLES_COUNT; table++) {
         struct copying copying = {killed->seen, (enum store_table)table};
-        raw_each(killed->disk, copying.table, NULL, 0, copy_entry, &copying);
+        raw_each(killed->disk, copying.table, nullptr, 0, copy_entry, &copying);
     }
 }

@@ -8,7 +8,7 @@
 
 #define KILLED_LOST_MAX 20000
 
-// The disk is an LMDB store in this directory or, with NULL, in memory.
+// The disk is an LMDB store in this directory or, with nullptr, in memory.
 struct store *killed_store_new(const struct test_folder *folder);
 // Simulates the kill: the store loses its last `lost` puts (fewer than KILLED_LOST_MAX).
 void killed_store_kill(struct store *store, size_t lost);

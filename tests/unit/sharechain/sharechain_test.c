@@ -38,7 +38,7 @@ static void peer_open(struct peer *peer, const struct pool *pool, uint64_t seed)
 {
     maker_env_init(&peer->env, &peer->random, seed);
     peer->store = store_memory_new();
-    peer->chain = sharechain_new(&peer->env, pool, peer->store, NULL);
+    peer->chain = sharechain_new(&peer->env, pool, peer->store, nullptr);
     assert_non_null(peer->chain);
 }
 
@@ -170,8 +170,8 @@ static void assert_same_state(struct toynet *toynet, struct sharechain *a, struc
             continue;
         assert_int_equal(sharechain_share_verdict(a, &made->id, made->bytes, made->size),
                          sharechain_share_verdict(b, &made->id, made->bytes, made->size));
-        assert_int_equal(sharechain_link_verdict(a, &made->id, NULL),
-                         sharechain_link_verdict(b, &made->id, NULL));
+        assert_int_equal(sharechain_link_verdict(a, &made->id, nullptr),
+                         sharechain_link_verdict(b, &made->id, nullptr));
         struct window_view window_a = {}, window_b = {};
         assert_int_equal(sharechain_window(a, &made->id, &window_a),
                          sharechain_window(b, &made->id, &window_b));
@@ -220,7 +220,7 @@ UNIT_TEST(restart_reads_the_same_chain_from_the_store)
     toynet_open(&toynet, 99);
     toynet_run(&toynet, 400);
     struct peer *peer = &toynet.peers[1];
-    struct sharechain *again = sharechain_new(&peer->env, &toynet.pool, peer->store, NULL);
+    struct sharechain *again = sharechain_new(&peer->env, &toynet.pool, peer->store, nullptr);
     struct error error = {};
     assert_true(sharechain_load(again, &error));
     assert_same_state(&toynet, peer->chain, again);
@@ -258,7 +258,7 @@ UNIT_TEST(restart_finds_a_body_that_was_used_long_before)
     struct link_view before = sharechain_tip(peer->chain);
     assert_int_equal(before.height, 1100);
     assert_int_equal(before.grains_count, 0);
-    struct sharechain *again = sharechain_new(&peer->env, &toynet.pool, peer->store, NULL);
+    struct sharechain *again = sharechain_new(&peer->env, &toynet.pool, peer->store, nullptr);
     struct error error = {};
     assert_true(sharechain_load(again, &error));
     struct link_view after = sharechain_tip(again);
@@ -273,7 +273,7 @@ static size_t complaints_of_load(struct toynet *toynet, struct peer *peer)
     struct error error = {};
     struct env env = peer->env;
     env.log = test_log_new(&lines, LOG_INFO);
-    struct sharechain *again = sharechain_new(&env, &toynet->pool, peer->store, NULL);
+    struct sharechain *again = sharechain_new(&env, &toynet->pool, peer->store, nullptr);
     assert_true(sharechain_load(again, &error));
     sharechain_free(again);
     log_free(env.log);
@@ -298,7 +298,7 @@ UNIT_TEST(damage_on_disk_is_said_aloud)
         assert_int_equal(complaints_of_load(&toynet, peer), 0);
         uint8_t key[64];
         struct buffer kept = buffer_init_fixed(key, sizeof(key));
-        raw_each(peer->store, tables[i], NULL, 0, keep_first_key, &kept);
+        raw_each(peer->store, tables[i], nullptr, 0, keep_first_key, &kept);
         assert_true(kept.size > 0);
         store_put(peer->store, tables[i], key, kept.size, "noise", 5);
         assert_int_equal(complaints_of_load(&toynet, peer), 1);
@@ -316,7 +316,7 @@ UNIT_TEST(store_of_another_pool_is_refused)
     other.link_spacing = 11;
     struct pool_error pool_error;
     assert_true(pool_finish(&other, &pool_error));
-    struct sharechain *chain = sharechain_new(&toynet.env, &other, toynet.peers[0].store, NULL);
+    struct sharechain *chain = sharechain_new(&toynet.env, &other, toynet.peers[0].store, nullptr);
     assert_false(sharechain_load(chain, &error));
     assert_non_null(strstr(error.text, "another pool"));
     sharechain_free(chain);
@@ -433,9 +433,9 @@ UNIT_TEST(body_serves_a_link_whatever_copy_it_came_with)
     };
     assert_int_equal(sharechain_add_share(chain, &arrival), VERDICT_INVALID);
     arrival.size = made.size;
-    arrival.body = NULL;
+    arrival.body = nullptr;
     assert_int_equal(sharechain_add_share(chain, &arrival), VERDICT_VALID);
-    assert_int_equal(sharechain_link_verdict(chain, &made.id, NULL), VERDICT_VALID);
+    assert_int_equal(sharechain_link_verdict(chain, &made.id, nullptr), VERDICT_VALID);
     made_share_clear(&made);
     toynet_close(&toynet);
 }
@@ -447,7 +447,7 @@ UNIT_TEST(largest_value_of_64_bits_is_split_without_overflow)
     struct payout_spec spec = {.outputs_max = 1000, .min_payout = 1, .subsidy = 5000000000};
     struct payout_weight *weights = calloc(1200, sizeof(*weights));
     struct coinbase_output *outputs = calloc(1000, sizeof(*outputs));
-    assert_true(weights != NULL && outputs != NULL);
+    assert_true(weights != nullptr && outputs != nullptr);
     for (uint32_t i = 0; i < 1200; i++) {
         weights[i].script = maker_script(i);
         weights[i].weight = u256_from_u64((UINT64_C(1) << 56) / 1200);
@@ -455,7 +455,7 @@ UNIT_TEST(largest_value_of_64_bits_is_split_without_overflow)
     struct payout_plan *plan = payout_plan_new(&spec, weights, 1200);
     assert_int_equal(payout_plan_branch(plan), PAYOUT_SAMPLED);
     assert_int_equal(payout_plan_count(plan), 1000);
-    payout_plan_outputs(plan, UINT64_MAX, NULL, outputs);
+    payout_plan_outputs(plan, UINT64_MAX, nullptr, outputs);
     for (size_t i = 0; i < 1000; i++)
         assert_in_range(outputs[i].amount, UINT64_MAX / 1000, UINT64_MAX / 1000 + 1);
     payout_plan_release(plan);
@@ -469,7 +469,7 @@ UNIT_TEST(mint_refuses_a_clock_far_behind_the_coin)
     struct toynet toynet;
     toynet_open(&toynet, 14);
     struct sharechain *chain = toynet.peers[0].chain;
-    struct mint *mint = NULL;
+    struct mint *mint = nullptr;
     struct mint_spec spec = {.coinbase_value = 50 * UINT64_C(100000000),
                              .now = {toynet.clock_s * 1000}};
     const struct header_node *anchor = header_chain_anchor(sharechain_headers(chain));
@@ -503,7 +503,7 @@ UNIT_TEST(links_that_outrun_the_clock_do_not_stop_the_miners)
     }
     struct link_view tip = sharechain_tip(chain);
     assert_int_equal(tip.time, toynet.clock_s + 60);
-    struct mint *mint = NULL;
+    struct mint *mint = nullptr;
     struct mint_spec mint_spec = {.prev = spec.prev, .now = spec.now};
     mint_spec.coinbase_value = 50 * UINT64_C(100000000);
     assert_int_equal(sharechain_mint(chain, &mint_spec, &mint), MINT_OK);
@@ -517,7 +517,7 @@ UNIT_TEST(mint_refuses_what_could_not_become_valid)
     struct toynet toynet;
     toynet_open(&toynet, 12);
     struct sharechain *chain = toynet.peers[0].chain;
-    struct mint *mint = NULL;
+    struct mint *mint = nullptr;
     struct mint_spec spec = {.prev = {{1}}, .now = {toynet.clock_s * 1000}};
     assert_int_equal(sharechain_mint(chain, &spec, &mint), MINT_PREV_UNKNOWN);
     spec.prev = header_chain_anchor(sharechain_headers(chain))->id;

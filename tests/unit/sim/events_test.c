@@ -47,7 +47,7 @@ UNIT_TEST(nothing_comes_before_its_time_or_after)
         now_us = event.at_us;
         last = event.number;
     }
-    while (events_first(&events) != NULL) {
+    while (events_first(&events) != nullptr) {
         struct event event = events_pop(&events);
         popped++;
         assert_true(event.at_us > now_us || (event.at_us == now_us && event.number > last));

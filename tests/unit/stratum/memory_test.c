@@ -21,7 +21,7 @@ static void open_miner(struct rig *rig, const char *user_agent)
     rig_send(rig, miner->session,
              "{\"id\":1,\"method\":\"mining.configure\",\"params\":[[\"version-rolling\"],{}]}");
     rig_take(rig, miner->session);
-    rig_miner_begin(miner, user_agent, RIG_ADDRESS ".a-worker-with-a-rather-long-name", NULL);
+    rig_miner_begin(miner, user_agent, RIG_ADDRESS ".a-worker-with-a-rather-long-name", nullptr);
     free(miner);
 }
 
@@ -83,7 +83,7 @@ UNIT_TEST(mining_channel_takes_2000_bytes_and_4000_in_a_hand_over)
         channels[i] = rig_v2_channel(proxy, V2_OPEN_STANDARD_CHANNEL, RIG_ADDRESS);
     for (size_t job = 0; job < LIMIT_SESSION_JOBS + 2; job++) {
         rig_work(rig, 0x11, false);
-        for (const struct v2_message *message; (message = rig_v2_next(proxy)) != NULL;) {
+        for (const struct v2_message *message; (message = rig_v2_next(proxy)) != nullptr;) {
             if (message->type == V2_NEW_JOB)
                 rig_v2_apply(&channels[message->new_job.channel_id - 1], message);
         }
@@ -95,7 +95,7 @@ UNIT_TEST(mining_channel_takes_2000_bytes_and_4000_in_a_hand_over)
     assert_int_equal(rig_totals(rig).shares[STRATUM_ACCEPTED], CHANNELS * 75);
     struct buffer saved = buffer_init(SIZE_MAX);
     struct codec codec = codec_writer(CODEC_NAMED, &saved);
-    stratum_save(rig->stratum, &(struct stratum_saver){NULL, save_owner, is_passed_on}, &codec);
+    stratum_save(rig->stratum, &(struct stratum_saver){nullptr, save_owner, is_passed_on}, &codec);
     int64_t before = heap()->bytes;
     stratum_disconnected(rig->stratum, proxy->session, rig->now);
     int64_t cost = (before - heap()->bytes) / CHANNELS;

@@ -70,14 +70,14 @@ static struct line_value text_value(const char *text)
     return (struct line_value){.kind = LINE_TEXT,
                                .text = text,
                                .size = (uint32_t)strlen(text),
-                               .has_escapes = strchr(text, '\\') != NULL};
+                               .has_escapes = strchr(text, '\\') != nullptr};
 }
 
 static struct login_fields read_fields(const char *user, const char *password)
 {
     struct login_fields fields;
     struct line_value values[] = {text_value(user), text_value(password)};
-    login_fields_parse(&values[0], &values[1], (struct login_chains){.aux = NULL},
+    login_fields_parse(&values[0], &values[1], (struct login_chains){.aux = nullptr},
                        (struct login_cuts){}, &fields);
     assert_int_equal(fields.fault, LOGIN_FIELDS_OK);
     return fields;
@@ -98,7 +98,7 @@ static void assert_team(const char *written, const char *text, const char *team,
     struct login_fields fields = read_fields(written, "");
     struct user_name name = fields.name;
     assert_string_equal(fields.options.team.name, team);
-    assert_int_equal(fields.bad_team_in != NULL, is_bad);
+    assert_int_equal(fields.bad_team_in != nullptr, is_bad);
     assert_string_equal(name.text, text);
     assert_int_equal(name.address_size, 4);
 }
@@ -129,7 +129,7 @@ static void assert_password_team(const char *text, const char *team, bool is_bad
 {
     struct login_fields fields = read_fields("addr", text);
     assert_string_equal(fields.options.team.name, team);
-    assert_int_equal(fields.bad_team_in != NULL, is_bad);
+    assert_int_equal(fields.bad_team_in != nullptr, is_bad);
 }
 
 static void assert_texts_differ(const char *const *texts, size_t count)
@@ -184,7 +184,7 @@ static void assert_hashes(const struct roots_engine *engine)
 
 UNIT_TEST(roots_computed_together_equal_single_ones)
 {
-    const struct roots_engine *engines[3] = {NULL};
+    const struct roots_engine *engines[3] = {nullptr};
     size_t count = 1;
 #ifdef __x86_64__
     if ((cpu_features() & CPU_AVX2) != 0)
@@ -224,7 +224,7 @@ UNIT_TEST(schedule_agrees_with_a_sorted_list)
                 least = nodes[j].at.ms;
         }
         const struct schedule_node *first = schedule_first(&schedule);
-        assert_true(first == NULL ? least == INT64_MAX : first->at.ms == least);
+        assert_true(first == nullptr ? least == INT64_MAX : first->at.ms == least);
     }
     schedule_clear(&schedule);
 }
@@ -379,8 +379,8 @@ UNIT_TEST(name_that_is_no_text_is_refused)
 {
     struct login_fields fields;
     struct line_value number = {.kind = LINE_NUMBER, .text = "1", .size = 1};
-    login_fields_parse(&number, &number, (struct login_chains){.aux = NULL}, (struct login_cuts){},
-                       &fields);
+    login_fields_parse(&number, &number, (struct login_chains){.aux = nullptr},
+                       (struct login_cuts){}, &fields);
     assert_int_equal(fields.name.size, 0);
     assert_int_equal(read_fields(" \u200b ", "").name.size, 0);
 }

@@ -78,7 +78,7 @@ struct rig *rig_with_fall_back(void)
 void rig_feed_assign(struct rig_miner *miner, struct rig_feed *pool)
 {
     stratum_feed_assign(miner->rig->stratum, stratum_v1_channel(miner->session),
-                        pool != NULL ? pool->feed : NULL, miner->rig->now);
+                        pool != nullptr ? pool->feed : nullptr, miner->rig->now);
 }
 
 bool rig_feed_mine(struct rig_miner *miner, struct rig_feed *pool, double difficulty)

@@ -28,7 +28,7 @@ struct rig *rig_with_fall_back(void);
 void rig_feed_open(struct rig_feed *pool, struct rig *rig, size_t extranonce_size);
 // Sets work on a previous block whose hash consists of this byte.
 void rig_feed_work(struct rig_feed *pool, uint8_t prev, bool is_clean);
-// Assigns the miner to this pool's feed, or to the node's own feed if `pool` is NULL.
+// Assigns the miner to this pool's feed, or to the node's own feed if `pool` is nullptr.
 void rig_feed_assign(struct rig_miner *miner, struct rig_feed *pool);
 // The miner hashes the coinbase as the pool sent it. Returns true if the pool got the share.
 bool rig_feed_mine(struct rig_miner *miner, struct rig_feed *pool, double difficulty);

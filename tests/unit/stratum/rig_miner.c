@@ -130,7 +130,7 @@ void rig_miner_begin(struct rig_miner *miner, const char *user_agent, const char
 {
     char line[512];
     snprintf(miner->user, sizeof(miner->user), "%s", user);
-    if (session_name != NULL)
+    if (session_name != nullptr)
         snprintf(line, sizeof(line),
                  "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"%s\",\"%s\"]}",
                  user_agent, session_name);
@@ -150,7 +150,7 @@ struct rig_miner rig_miner_open(struct rig *rig, const char *user_agent)
 {
     struct rig_miner miner = {.rig = rig};
     miner.session = rig_connect(rig, "192.0.2.7");
-    rig_miner_begin(&miner, user_agent, RIG_ADDRESS ".rig", NULL);
+    rig_miner_begin(&miner, user_agent, RIG_ADDRESS ".rig", nullptr);
     rig_assert_open(rig, miner.session);
     assert_true(miner.jobs_count > 0);
     return miner;

@@ -93,7 +93,7 @@ static bool read_message(struct rig_v2 *v2)
 
 const struct v2_message *rig_v2_next(struct rig_v2 *v2)
 {
-    return read_message(v2) ? &v2->message : NULL;
+    return read_message(v2) ? &v2->message : nullptr;
 }
 
 const struct v2_message *rig_v2_expect(struct rig_v2 *v2, enum v2_message_type type)

@@ -44,7 +44,7 @@ void rig_v2_free(struct rig_v2 *v2);
 // The next frame of the client. The caller sends and clears it.
 struct buffer rig_v2_seal(struct rig_v2 *v2, const struct v2_message *message);
 void rig_v2_send(struct rig_v2 *v2, const struct v2_message *message);
-// Reads the next message. It is valid until the next call. NULL: there is none.
+// Reads the next message. It is valid until the next call. nullptr: there is none.
 const struct v2_message *rig_v2_next(struct rig_v2 *v2);
 // The same, and asserts its type.
 const struct v2_message *rig_v2_expect(struct rig_v2 *v2, enum v2_message_type type);

@@ -240,7 +240,7 @@ UNIT_TEST(totals_and_resuming_read_no_other_session)
         miner = again;
     }
     rig->stratum->slots[0] = kept;
-    rig_pass_on(rig, NULL);
+    rig_pass_on(rig, nullptr);
     assert_int_equal(rig_totals(rig).sessions_authorized, 2);
     struct rig_miner again = {.rig = rig, .session = rig_connect(rig, "192.0.2.1")};
     rig_miner_begin(&again, "test/1", RIG_ADDRESS ".rig", miner.name);
@@ -259,7 +259,7 @@ UNIT_TEST(miners_of_an_address_share_their_job_also_after_an_upgrade)
     rig->has_one_commitment = true;
     rig->session_lost = rig_miner_open(rig, "test/1").session;
     struct rig_miner other = {.rig = rig, .session = rig_connect(rig, "192.0.2.1")};
-    rig_miner_begin(&other, "test/1", RIG_OTHER_ADDRESS, NULL);
+    rig_miner_begin(&other, "test/1", RIG_OTHER_ADDRESS, nullptr);
     struct rig_miner first = rig_miner_open(rig, "test/1"), second = rig_miner_open(rig, "test/1");
     for (int upgrades = 0; upgrades < 3; upgrades++) {
         assert_ptr_equal(job_of(&first), job_of(&second));
@@ -267,7 +267,7 @@ UNIT_TEST(miners_of_an_address_share_their_job_also_after_an_upgrade)
         assert_int_equal(job_of(&other)->refs, 1);
         assert_non_null(strstr(rig_miner_share(&second), "\"result\":true"));
         assert_non_null(strstr(rig_miner_share(&other), "\"result\":true"));
-        rig_pass_on(rig, NULL);
+        rig_pass_on(rig, nullptr);
     }
     rig_free(rig);
 }

@@ -118,7 +118,7 @@ UNIT_TEST(upgrade_during_the_walk_leaves_no_miner_on_the_old_block, set_up, tear
     struct site *site = *state;
     struct rig *rig = site->rig;
     rig_work(rig, 0x22, true);
-    rig_pass_on(rig, NULL);
+    rig_pass_on(rig, nullptr);
     assert_all_get_work_of(site, rig->stratum->own);
     assert_non_null(strstr(rig_take(rig, site->last.session), ",true]"));
 }
@@ -130,7 +130,7 @@ UNIT_TEST(rates_are_lowered_in_steps_and_stay_low_during_the_next_count, set_up,
     double wanted = channel_at(site, 0)->vardiff.rate_wanted;
     for (int round = 0; round < 3; round++) {
         if (round == 2)
-            rig_pass_on(rig, NULL);
+            rig_pass_on(rig, nullptr);
         rig->stratum->config.shares_per_second_max = 500;
         balance_begin(rig->stratum);
         assert_int_equal(channel_at(site, 0)->vardiff.rate_wanted < wanted, round > 0);
@@ -172,7 +172,7 @@ UNIT_TEST(miners_of_a_closed_feed_show_the_next_one_at_once_and_follow_in_steps,
     assert_int_equal(stratum_feed_view(next, rig->now).miners, MINERS);
     assert_ptr_equal(rig_view(rig, site->last.session).feed, next);
     assert_all_get_work_of(site, next);
-    stratum_feed_move(rig->stratum, next, NULL, SIZE_MAX, rig->now);
+    stratum_feed_move(rig->stratum, next, nullptr, SIZE_MAX, rig->now);
     assert_null(rig_view(rig, site->last.session).feed);
     assert_all_get_work_of(site, rig->stratum->own);
 }
@@ -257,7 +257,7 @@ UNIT_TEST(ban_reaches_the_last_miner_later_and_spares_those_after_its_end, set_u
     rig_assert_closed(rig, early, STRATUM_CLOSE_OPERATOR);
     rig_assert_open(rig, late);
     stratum_ban(rig->stratum, &address, 1000, rig->now);
-    rig_pass_on(rig, NULL);
+    rig_pass_on(rig, nullptr);
     assert_null(engine_session(rig->stratum, late));
     assert_int_equal(rig_totals(rig).sessions, MINERS);
 }
@@ -275,7 +275,7 @@ UNIT_TEST(smaller_room_leaves_one_miner_for_each_space, set_up, tear_down)
     finish(rig);
     assert_int_equal(feed->miners->count, 256);
     const struct channel *gone = feed->miners->items[7];
-    stratum_feed_assign(rig->stratum, gone->id, NULL, rig->now);
+    stratum_feed_assign(rig->stratum, gone->id, nullptr, rig->now);
     for (size_t i = 0; i < MINERS - 1; i++) {
         const struct channel *channel = channel_at(site, i);
         assert_int_equal(stratum_feed_has_space(rig->stratum, feed, channel->id),

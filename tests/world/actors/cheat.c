@@ -33,7 +33,7 @@ struct cheat {
 // A node has two processes during a live upgrade, and either may survive it.
 struct cheat_process {
     LIST_ENTRY(cheat_process) link;
-    struct cheat *cheat; // NULL for an honest node
+    struct cheat *cheat; // nullptr for an honest node
     struct swarm *swarm;
     struct swarm_events events; // as the node has passed them
 };
@@ -86,7 +86,7 @@ static struct cheat *find(const struct swarm *swarm)
         if (process->swarm == swarm)
             return process->cheat;
     }
-    return NULL;
+    return nullptr;
 }
 
 static struct bytes_view view_of(const struct buffer *buffer)
@@ -114,7 +114,7 @@ static struct bytes_view encode(struct block_template *block_template, struct bu
 static struct bytes_view edited(struct bytes_view bytes, cheat_edit *edit, struct buffer *out)
 {
     struct block_template *block_template = decode(bytes);
-    if (edit != NULL)
+    if (edit != nullptr)
         edit(block_template);
     return encode(block_template, out);
 }
@@ -134,11 +134,11 @@ static struct bytes_view to_lend(struct cheat_coin *coin, struct bytes_view hone
 void __wrap_swarm_lend(struct swarm *swarm, enum coin coin, const struct bytes_view *bytes)
 {
     struct cheat *cheat = find(swarm);
-    if (cheat == NULL || bytes == NULL) {
+    if (cheat == nullptr || bytes == nullptr) {
         __real_swarm_lend(swarm, coin, bytes);
         return;
     }
-    cheat->coins[coin].is_lent_edited = cheat->coins[coin].lent_edit != NULL;
+    cheat->coins[coin].is_lent_edited = cheat->coins[coin].lent_edit != nullptr;
     const struct bytes_view lent = to_lend(&cheat->coins[coin], *bytes);
     __real_swarm_lend(swarm, coin, &lent);
 }
@@ -146,7 +146,7 @@ void __wrap_swarm_lend(struct swarm *swarm, enum coin coin, const struct bytes_v
 void __wrap_swarm_hand_over(struct swarm *swarm, const struct loan_block *block)
 {
     struct cheat *cheat = find(swarm);
-    if (cheat == NULL || !cheat->holds_back) {
+    if (cheat == nullptr || !cheat->holds_back) {
         __real_swarm_hand_over(swarm, block);
         return;
     }
@@ -240,14 +240,14 @@ struct swarm *__wrap_swarm_new(const struct node_core *core, struct stopwatch *s
         if (strcmp(core->config->data, shoal_data(process->cheat->node)) == 0)
             break;
     }
-    if (process->cheat != NULL) {
+    if (process->cheat != nullptr) {
         used.block_arrived = on_block_arrived;
         used.lender = (struct loan_lender_events){process, on_template_lent, on_block};
         used.borrower = (struct loan_borrower_events){process,        on_check,   on_template,
                                                       on_lender_left, on_receipt, on_tips};
     }
     process->swarm = __real_swarm_new(core, stopwatch, &used);
-    if (process->cheat != NULL)
+    if (process->cheat != nullptr)
         process->cheat->swarm = process->swarm;
     return process->swarm;
 }
@@ -256,7 +256,7 @@ static struct cheat_coin *set_lending(struct cheat *cheat, enum coin coin, enum 
 {
     for (size_t i = 0; i < COINS_COUNT; i++) {
         cheat->coins[i].lending = LENDS_EDITED;
-        cheat->coins[i].lent_edit = NULL;
+        cheat->coins[i].lent_edit = nullptr;
     }
     cheat->coins[coin].lending = lending;
     return &cheat->coins[coin];

@@ -16,7 +16,7 @@ struct cheat *cheat_new(struct shoal *node);
 
 // As a lender. Each call replaces the earlier ones, from the node's next template on.
 
-// Lends its templates of this coin with a change; NULL: unchanged.
+// Lends its templates of this coin with a change; nullptr: unchanged.
 void cheat_lend_edited(struct cheat *cheat, enum coin coin, cheat_edit *edit);
 // Lends these bytes, which are borrowed, in place of each template.
 void cheat_lend_bytes(struct cheat *cheat, enum coin coin, struct bytes_view bytes);
@@ -32,7 +32,7 @@ void cheat_drop_relayed(struct cheat *cheat);
 
 // As a borrower.
 
-// Mines on the next templates of this coin with a change; NULL: unchanged.
+// Mines on the next templates of this coin with a change; nullptr: unchanged.
 void cheat_borrow_edited(struct cheat *cheat, enum coin coin, cheat_edit *edit);
 // From now on, its found blocks are kept for cheat_found instead of being sent.
 void cheat_hold_back(struct cheat *cheat);

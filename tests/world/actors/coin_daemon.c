@@ -32,7 +32,7 @@ struct coin_daemon {
     uint16_t port;
     const char *login;
     struct daemon *core;
-    struct http *server; // NULL while stopped
+    struct http *server; // nullptr while stopped
     struct coin_daemon *peers[PEERS_MAX];
     size_t peers_count;
     bool is_isolated, has_left_rules;
@@ -52,7 +52,7 @@ static bool copy_blocks(const struct block_entry *tip, struct coin_daemon *to)
 {
     const struct block_entry *old_tip = chain_tip(to->core->chain);
     const struct block_entry *known = tip;
-    while (chain_find(to->core->chain, &known->block.id) == NULL)
+    while (chain_find(to->core->chain, &known->block.id) == nullptr)
         known = known->parent;
     if (chain_find(to->core->chain, &known->block.id)->is_invalid)
         return false;
@@ -67,7 +67,7 @@ static bool copy_blocks(const struct block_entry *tip, struct coin_daemon *to)
 
 static void send_late(const struct block_entry *tip, struct coin_daemon *to)
 {
-    if (chain_find(to->core->chain, &tip->block.id) != NULL)
+    if (chain_find(to->core->chain, &tip->block.id) != nullptr)
         return;
     for (size_t i = 0; i < to->late_count; i++) {
         if (to->late_tips[i].block == tip)
@@ -82,7 +82,7 @@ static void send_late(const struct block_entry *tip, struct coin_daemon *to)
 
 static bool is_reachable(const struct coin_daemon *daemon)
 {
-    return daemon->server != NULL && !daemon->is_isolated && !daemon->has_left_rules;
+    return daemon->server != nullptr && !daemon->is_isolated && !daemon->has_left_rules;
 }
 
 static void refill_mempool(struct daemon *core)
@@ -95,7 +95,7 @@ static void refill_mempool(struct daemon *core)
 static void relay(void *context) // NOLINT(misc-no-recursion): ends when all have the blocks
 {
     struct coin_daemon *daemon = context;
-    if (daemon->server == NULL)
+    if (daemon->server == nullptr)
         return;
     refill_mempool(daemon->core);
     http_wake(daemon->server);
@@ -149,7 +149,7 @@ void coin_daemon_start(struct coin_daemon *daemon)
 void coin_daemon_stop(struct coin_daemon *daemon)
 {
     http_close(daemon->server);
-    daemon->server = NULL;
+    daemon->server = nullptr;
 }
 
 void coin_daemon_require(struct coin_daemon *daemon, const char *login)
@@ -196,7 +196,7 @@ static void reset_history(void *)
 void coin_daemon_set_history(struct world *world, uint32_t blocks)
 {
     history = blocks;
-    world_at_end(world, reset_history, NULL);
+    world_at_end(world, reset_history, nullptr);
 }
 
 static uint32_t history_of(const struct chain_params *chain)
@@ -212,7 +212,7 @@ static struct daemon_options options_for(const struct world *world, const char *
                                      .genesis_time = first_tip_time(world),
                                      .spacing = 600,
                                      .transactions = TRANSACTIONS};
-    if (aux != NULL) {
+    if (aux != nullptr) {
         options.params = &aux->params;
         options.kind = BLOCK_AUX;
         options.bits = COIN_DAEMON_AUX_BITS;
@@ -296,7 +296,7 @@ static const struct {
     [MAIN_CASH] =
         {"bitcoincash",
          0x18024d65,
-         NULL,
+         nullptr,
          {{0, BITCOIN_ID}, {478559, FORK_1_ID}, {556767, FORK_2_ID}, {661648, FORK_3_ID}}},
     [MAIN_SV] = {"bitcoincash",
                  HARD_BITS,
@@ -442,13 +442,13 @@ void coin_daemon_set_clock(struct coin_daemon *daemon, int64_t ahead_ms)
 int64_t coin_daemon_last_slow(const struct coin_daemon *daemon)
 {
     const struct block_entry *last_slow = chain_tip(daemon->core->chain)->last_slow;
-    return last_slow != NULL ? last_slow->height : 0;
+    return last_slow != nullptr ? last_slow->height : 0;
 }
 
 void coin_daemon_set_version(struct coin_daemon *daemon, uint32_t version, const char *program)
 {
     daemon->core->options.version = version;
-    if (program != NULL)
+    if (program != nullptr)
         daemon->core->options.subversion = program;
 }
 
@@ -540,9 +540,9 @@ struct pool coin_daemon_pool(const struct coin_daemon *daemon)
 void coin_daemon_break(struct coin_daemon *daemon, enum fault_kind fault, const char *method)
 {
     daemon->core->fault = (struct fault){.kind = fault};
-    if (method != NULL)
+    if (method != nullptr)
         snprintf(daemon->core->fault.method, FAULT_METHOD_SIZE, "%s", method);
-    if (daemon->server != NULL)
+    if (daemon->server != nullptr)
         http_wake(daemon->server);
 }
 
@@ -590,7 +590,7 @@ uint64_t coin_daemon_header_requests(const struct coin_daemon *daemon)
 void coin_daemon_script_proposals(struct coin_daemon *daemon, struct proposal_script script)
 {
     daemon->core->proposal_script = script;
-    if (daemon->server != NULL)
+    if (daemon->server != nullptr)
         http_wake(daemon->server);
 }
 
@@ -625,7 +625,7 @@ void coin_daemon_activate(struct coin_daemon *daemon)
     assert_true(time_ms > 0);
     if (wall_of(daemon).ms < time_ms)
         world_advance(daemon->world, time_ms - wall_of(daemon).ms);
-    while (chain_tip(daemon->core->chain)->last_slow == NULL)
+    while (chain_tip(daemon->core->chain)->last_slow == nullptr)
         coin_daemon_mine(daemon, 1);
 }
 
@@ -661,7 +661,7 @@ int64_t coin_daemon_height(const struct coin_daemon *daemon)
 static const struct block *block_at(const struct coin_daemon *daemon, int64_t height)
 {
     const struct block_entry *entry = chain_at(daemon->core->chain, height);
-    if (entry == NULL)
+    if (entry == nullptr)
         fail_msg("the full node has no block %lld", (long long)height);
     return &entry->block; // NOLINT(clang-analyzer-core.NullDereference): fail_msg does not return
 }

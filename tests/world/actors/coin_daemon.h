@@ -80,13 +80,13 @@ void coin_daemon_set_retarget(struct coin_daemon *daemon, int64_t height, uint32
 void coin_daemon_set_clock(struct coin_daemon *daemon, int64_t ahead_ms);
 // The height of the last slow block of its best chain (U); 0 before the activation.
 int64_t coin_daemon_last_slow(const struct coin_daemon *daemon);
-// The member "version" of its getnetworkinfo, and "subversion" unless `program` is NULL.
+// The member "version" of its getnetworkinfo, and "subversion" unless `program` is nullptr.
 void coin_daemon_set_version(struct coin_daemon *daemon, uint32_t version, const char *program);
-// Only "subversion"; NULL: that of a devchain.
+// Only "subversion"; nullptr: that of a devchain.
 void coin_daemon_set_program(struct coin_daemon *daemon, const char *program);
 // Its getnetworkinfo answers as with blocksonly=1.
 void coin_daemon_set_blocks_only(struct coin_daemon *daemon, bool is_on);
-// The member "warnings" of its getblockchaininfo; NULL: none. The text is borrowed.
+// The member "warnings" of its getblockchaininfo; nullptr: none. The text is borrowed.
 void coin_daemon_set_warning(struct coin_daemon *daemon, const char *text);
 // The Unix time of the expiry that a daemon of COIN_DAEMON_CASH reports; 0: none.
 void coin_daemon_set_expiry(struct coin_daemon *daemon, int64_t time);
@@ -111,13 +111,13 @@ struct pool coin_daemon_pool(const struct coin_daemon *daemon);
 // Connections are refused while it is stopped. It keeps its chain.
 void coin_daemon_stop(struct coin_daemon *daemon);
 void coin_daemon_start(struct coin_daemon *daemon);
-// Restarts it. `login` is "user:password", or NULL to accept everyone as a new daemon does.
+// Restarts it. `login` is "user:password", or nullptr to accept everyone as a new daemon does.
 void coin_daemon_require(struct coin_daemon *daemon, const char *login);
 // The requests with a wrong login so far. A real daemon writes a warning for each.
 uint64_t coin_daemon_wrong_logins(const struct coin_daemon *daemon);
 // Restarts it on the port that daemons of its chain usually have.
 void coin_daemon_use_usual_port(struct coin_daemon *daemon);
-// Replaces the fault, for one RPC or for all if `method` is NULL.
+// Replaces the fault, for one RPC or for all if `method` is nullptr.
 void coin_daemon_break(struct coin_daemon *daemon, enum fault_kind fault, const char *method);
 // From now on each template and each proposal takes this long, and no other call is answered
 // meanwhile.

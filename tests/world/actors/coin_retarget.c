@@ -18,7 +18,7 @@ void coin_retarget_set_fast(struct world *world, uint32_t bits)
 
 static const struct pool *add_retarget(struct world *world, const struct pool *pool)
 {
-    if (world == NULL || (world->retarget_bits == 0 && world->fast_bits == 0))
+    if (world == nullptr || (world->retarget_bits == 0 && world->fast_bits == 0))
         return pool;
     struct chain_params *chain = memory_copy(pool->chain, sizeof(*chain));
     struct pool *copy = memory_copy(pool, sizeof(*copy));
@@ -53,7 +53,7 @@ uint32_t __wrap_chain_retarget_bits(const struct chain_params *params, uint32_t 
 uint32_t __wrap_chain_retarget_bits(const struct chain_params *params, uint32_t bits,
                                     int64_t first_time, int64_t last_time)
 {
-    if (the_world != NULL && the_world->retarget_bits != 0)
+    if (the_world != nullptr && the_world->retarget_bits != 0)
         return the_world->retarget_bits;
     return __real_chain_retarget_bits(params, bits, first_time, last_time);
 }
@@ -65,7 +65,7 @@ uint32_t __wrap_retarget_asert_bits(const struct chain_params *params, struct pa
 uint32_t __wrap_retarget_asert_bits(const struct chain_params *params, struct pace pace,
                                     int64_t height, uint32_t time)
 {
-    if (the_world != NULL && the_world->fast_bits != 0)
+    if (the_world != nullptr && the_world->fast_bits != 0)
         return pace_is_fast(pace, height + 1) ? the_world->fast_bits : params->bits_limit;
     return __real_retarget_asert_bits(params, pace, height, time);
 }

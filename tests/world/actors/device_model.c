@@ -99,5 +99,5 @@ const struct device_model *device_model_get(const char *name)
             return &models[i];
     }
     fail_msg("there is no device model '%s'", name);
-    return NULL;
+    return nullptr;
 }

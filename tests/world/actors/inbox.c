@@ -33,7 +33,8 @@ static bool take(struct inbox *inbox, struct buffer *json)
     buffer_clear(json);
     inbox->attempts++;
     if ((inbox->mode != INBOX_ACCEPTS && inbox->mode != INBOX_LOSES) ||
-        (refusal->status != 0 && (refusal->only == NULL || strstr(text, refusal->only) != NULL)))
+        (refusal->status != 0 &&
+         (refusal->only == nullptr || strstr(text, refusal->only) != nullptr)))
         return false;
     inbox->messages = memory_grow(inbox->messages, inbox->count, &inbox->capacity, sizeof(char *));
     inbox->messages[inbox->count++] = text;
@@ -44,7 +45,7 @@ static bool take_request(struct inbox *inbox, const struct http_request *request
 {
     struct buffer json = buffer_init(MESSAGE_SIZE);
     struct json_writer writer = json_writer_init(&json);
-    json_begin_object(&writer, NULL);
+    json_begin_object(&writer, nullptr);
     json_write_text(&writer, "path", request->path);
     json_write_text(&writer, "query", request->query);
     json_write_text(&writer, "user_agent", request->fields[HTTP_USER_AGENT]);
@@ -77,11 +78,11 @@ static bool take_mail(struct inbox *inbox, const struct mail *mail)
     assert_non_null(body);
     assert_int_equal(sodium_base642bin(text, sizeof(text), body,
                                        (size_t)(mail->text + mail->size - body), "\r\n", &size,
-                                       NULL, sodium_base64_VARIANT_ORIGINAL),
+                                       nullptr, sodium_base64_VARIANT_ORIGINAL),
                      0);
     struct buffer json = buffer_init(MESSAGE_SIZE);
     struct json_writer writer = json_writer_init(&json);
-    json_begin_object(&writer, NULL);
+    json_begin_object(&writer, nullptr);
     json_write_text(&writer, "from", mail->from);
     json_write_text(&writer, "to", mail->to);
     json_write_text(&writer, "user", mail->user);
@@ -96,7 +97,8 @@ static struct inbox *find_by_url(const char *url)
     const char *host = strstr(url, "://") + 3;
     size_t size = strcspn(host, ":/");
     struct inbox *inbox = newest;
-    while (inbox != NULL && (strlen(inbox->host) != size || memcmp(inbox->host, host, size) != 0))
+    while (inbox != nullptr &&
+           (strlen(inbox->host) != size || memcmp(inbox->host, host, size) != 0))
         inbox = inbox->older;
     return inbox;
 }
@@ -110,7 +112,7 @@ struct mail_answer inbox_take_mail(const struct mail *mail)
         [INBOX_HANGS] = {false, 0, false, "Connection timed out"},
         [INBOX_LOSES] = {false, 0, true, "Connection timed out"}};
     struct inbox *inbox = find_by_url(mail->url);
-    if (inbox == NULL)
+    if (inbox == nullptr)
         return (struct mail_answer){.text = "Could not resolve host"};
     if (take_mail(inbox, mail) || inbox->refusal.status == 0)
         return answers[inbox->mode];
@@ -126,7 +128,7 @@ int inbox_take_input(const struct program_call *call, char answer[PROGRAM_ANSWER
     snprintf(url, sizeof(url), "://%s", strrchr(call->path, '/') + 1);
     struct inbox *inbox = find_by_url(url);
     assert_non_null(inbox);
-    if (inbox->program != NULL)
+    if (inbox->program != nullptr)
         return inbox->program(inbox->context, call->input, answer);
     struct buffer json = buffer_init(MESSAGE_SIZE);
     write_format(&json, "{\"body\":%.*s}", (int)call->input.size, (const char *)call->input.data);
@@ -198,7 +200,7 @@ struct json_value inbox_messages(const struct inbox *inbox, const char *text)
     struct buffer array = buffer_init(TEXT_MAX);
     write_text(&array, "[");
     for (size_t i = 0; i < inbox->count; i++) {
-        if (strstr(inbox->messages[i], text) != NULL)
+        if (strstr(inbox->messages[i], text) != nullptr)
             write_format(&array, "%s%s", array.size > 1 ? "," : "", inbox->messages[i]);
     }
     write_text(&array, "]");

@@ -24,7 +24,7 @@ struct inbox_refusal {
     int status;         // of HTTP or SMTP
     const char *text;   // the body, or the line of the mail server
     bool is_after_text; // a mail is refused only after its text was sent
-    // Only messages whose JSON (see below) contains this text; NULL: all.
+    // Only messages whose JSON (see below) contains this text; nullptr: all.
     const char *only;
 };
 

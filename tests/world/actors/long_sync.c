@@ -35,7 +35,7 @@ static void enter(struct long_sync *sync, enum sync_phase phase, int64_t lasts_m
 {
     static const enum fault_kind faults[] = {[PHASE_FLUSHES] = FAULT_SLOW,
                                              [PHASE_LOADS] = FAULT_WARMUP};
-    coin_daemon_break(sync->daemon, faults[phase], NULL);
+    coin_daemon_break(sync->daemon, faults[phase], nullptr);
     if (sync->phase == PHASE_IS_DOWN)
         coin_daemon_start(sync->daemon);
     if (phase == PHASE_IS_DOWN) {

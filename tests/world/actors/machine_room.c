@@ -17,17 +17,17 @@
 
 static const struct firmware_model {
     const char *name, *agent;
-    const char *command; // that reports the power on port 4028; NULL: HTTP does
+    const char *command; // that reports the power on port 4028; nullptr: HTTP does
     const char *mining, *paused;
     bool disconnects; // while paused; an assumption, so that both cases occur
 } models[MODELS_COUNT] = {
-    {"axeos", "bitaxe/BM1370/v2.14.0", NULL, "{\"power\":17.5}", "{\"power\":5}", false},
-    {"axeos-2.13", "bitaxe/BM1370/v2.13.0", NULL, "{\"power\":17.5}", NULL, false},
-    {"nerdqaxe", "NerdQAxe++/BM1370/v1.0.37", NULL, "{\"power\":76}", "{\"power\":0}", true},
-    {"nerdqaxe-otp", "NerdQAxe++/BM1370/v1.0.37", NULL, "{\"power\":76}", "{\"power\":0}", true},
+    {"axeos", "bitaxe/BM1370/v2.14.0", nullptr, "{\"power\":17.5}", "{\"power\":5}", false},
+    {"axeos-2.13", "bitaxe/BM1370/v2.13.0", nullptr, "{\"power\":17.5}", nullptr, false},
+    {"nerdqaxe", "NerdQAxe++/BM1370/v1.0.37", nullptr, "{\"power\":76}", "{\"power\":0}", true},
+    {"nerdqaxe-otp", "NerdQAxe++/BM1370/v1.0.37", nullptr, "{\"power\":76}", "{\"power\":0}", true},
     {"avalon", "cgminer/4.11.1", "stats", AVALON_15, AVALON_Q, false},
     {"avalon-1466", "cgminer/4.11.1", "stats", AVALON_15, AVALON_Q, false},
-    {"avalon-nano", "cgminer/4.11.1", "stats", AVALON_NANO_3S, NULL, false},
+    {"avalon-nano", "cgminer/4.11.1", "stats", AVALON_NANO_3S, nullptr, false},
     {"braiins", "bosminer-plus-tuner", "tunerstatus", BRAIINS_TUNER_STATUS, "{}", true},
 };
 
@@ -65,7 +65,7 @@ static void on_command(void *context, struct net_connection *connection, const u
     const struct room_place *place = context;
     const char *command = place->model->command;
     const char *reply =
-        memmem(data, size, command, strlen(command)) != NULL ? figures_of(place) : "{}";
+        memmem(data, size, command, strlen(command)) != nullptr ? figures_of(place) : "{}";
     assert_null(memmem(data, size, "ascset", strlen("ascset")));
     assert_null(memmem(data, size, "pause", strlen("pause")));
     net_connection_write(connection, reply, strlen(reply) + 1);
@@ -87,7 +87,7 @@ static void send_call(const struct machine_room *room, struct bytes_view event)
     const struct world *world = shoal_world(room->node);
     struct buffer line = buffer_init(LINE_SIZE);
     struct json_writer writer = json_writer_init(&line);
-    json_begin_object(&writer, NULL);
+    json_begin_object(&writer, nullptr);
     json_write_i64(&writer, "now", world_start(world) + world_elapsed(world) / SECOND);
     json_write_text_sized(&writer, "event", (const char *)event.data, event.size);
     json_begin_object(&writer, "machines");
@@ -112,7 +112,7 @@ static int run_script(void *context, struct bytes_view input, char answer[PROGRA
     struct json_value result = document_parse(world, line, strlen(line));
     for (struct room_place *at = room->places; at < room->places + room->count; at++)
         at->machine.is_paused =
-            strstr(line, world_text(world, "\"%s\": true", at->machine.ip)) != NULL;
+            strstr(line, world_text(world, "\"%s\": true", at->machine.ip)) != nullptr;
     int status = (int)integer_at(result, "status");
     snprintf(answer, PROGRAM_ANSWER_SIZE, "exit status %d: %s", status, text_at(result, "error"));
     return status;
@@ -122,7 +122,7 @@ static void start_python(struct machine_room *room)
 {
     char name[] = "python3", file[] = TEST_DATA "/tests/world/actors/firmware.py";
     char page[] = TEST_DATA "/docs/farms/pausing.md", home[LINE_SIZE];
-    char *arguments[] = {name, file, page, home, NULL};
+    char *arguments[] = {name, file, page, home, nullptr};
     posix_spawn_file_actions_t actions;
     int ends[2];
     snprintf(home, sizeof(home), "%s", world_folder(shoal_world(room->node)));
@@ -130,7 +130,7 @@ static void start_python(struct machine_room *room)
     posix_spawn_file_actions_init(&actions);
     posix_spawn_file_actions_adddup2(&actions, ends[1], STDIN_FILENO);
     posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO);
-    assert_int_equal(posix_spawnp(&room->python, name, &actions, NULL, arguments, environ), 0);
+    assert_int_equal(posix_spawnp(&room->python, name, &actions, nullptr, arguments, environ), 0);
     posix_spawn_file_actions_destroy(&actions);
     close(ends[1]);
     room->answers = fdopen(ends[0], "r");
@@ -140,13 +140,13 @@ static void free_room(void *context)
 {
     struct machine_room *room = context;
     for (struct room_place *at = room->places; at < room->places + room->count; at++) {
-        if (at->server != NULL)
+        if (at->server != nullptr)
             http_server_close(at->server);
         else
             net_listener_close(at->listener);
     }
     fclose(room->answers);
-    waitpid(room->python, NULL, 0);
+    waitpid(room->python, nullptr, 0);
     free(room);
 }
 
@@ -171,7 +171,7 @@ static void open_port(struct room_place *place, struct net_loop *loop, struct lo
                                             .handler = on_request,
                                             .context = place,
                                             .log = log};
-    if (place->model->command != NULL)
+    if (place->model->command != nullptr)
         place->listener = net_listener_open(loop, &api, &error);
     else
         place->server = http_server_open(loop, &web, &error);

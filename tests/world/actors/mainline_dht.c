@@ -67,7 +67,7 @@ void mainline_dht_add(struct mainline_dht *dht, const char *name, uint16_t port)
     host->udp = net_udp_open(host->loop, world_text(dht->world, "0.0.0.0:%u", (unsigned)port),
                              on_datagram, host, &error);
     assert_non_null(host->udp);
-    mainline_model_aim(&dht->model, NULL, 0);
+    mainline_model_aim(&dht->model, nullptr, 0);
 }
 
 void mainline_dht_invent_peers(struct mainline_dht *dht, size_t count)
@@ -80,7 +80,7 @@ uint64_t mainline_dht_received(const struct mainline_dht *dht, const char *name)
 {
     uint64_t count = 0;
     for (size_t i = 0; i < dht->model.count; i++) {
-        if (name == NULL || strcmp(name, dht->hosts[i].name) == 0)
+        if (name == nullptr || strcmp(name, dht->hosts[i].name) == 0)
             count += net_udp_stats(dht->hosts[i].udp).received;
     }
     return count;

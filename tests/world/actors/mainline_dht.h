@@ -15,7 +15,7 @@ struct mainline_dht *mainline_dht_new(struct world *world);
 void mainline_dht_add(struct mainline_dht *dht, const char *name, uint16_t port);
 // From now on, `count` of its nodes return invented addresses for every key.
 void mainline_dht_invent_peers(struct mainline_dht *dht, size_t count);
-// Datagrams that the node on this host has received; all nodes together if `name` is NULL.
+// Datagrams that the node on this host has received; all nodes together if `name` is nullptr.
 uint64_t mainline_dht_received(const struct mainline_dht *dht, const char *name);
 
 #endif

@@ -71,11 +71,11 @@ static void close_probe(struct pool_switch *pools)
 {
     static const struct net_connection_events ignored = {.received = ignore_bytes,
                                                          .closed = ignore_end};
-    if (pools->probe == NULL)
+    if (pools->probe == nullptr)
         return;
-    net_connection_hand_over(pools->probe, &ignored, NULL);
+    net_connection_hand_over(pools->probe, &ignored, nullptr);
     net_connection_close(pools->probe);
-    pools->probe = NULL;
+    pools->probe = nullptr;
 }
 
 // Up to 2.13, the close of the backup's connection counts as the first failure.
@@ -105,13 +105,13 @@ static void on_probe_received(void *context, struct net_connection *, const uint
 {
     static const char words[] = "mining.notify";
     end_probe(context, memmem(data, size < PROBE_READ_SIZE ? size : PROBE_READ_SIZE, words,
-                              strlen(words)) != NULL);
+                              strlen(words)) != nullptr);
 }
 
 static void on_probe_closed(void *context, struct net_connection *, const char *)
 {
     struct pool_switch *pools = context;
-    pools->probe = NULL;
+    pools->probe = nullptr;
     end_probe(pools, false);
 }
 
@@ -127,7 +127,7 @@ static void begin_probe(struct pool_switch *pools)
 static void on_timer(void *context, struct now)
 {
     struct pool_switch *pools = context;
-    if (is_bitaxe(pools) && pools->probe == NULL)
+    if (is_bitaxe(pools) && pools->probe == nullptr)
         begin_probe(pools);
     else if (is_bitaxe(pools))
         end_probe(pools, false);
@@ -169,7 +169,7 @@ struct pool_switch *pool_switch_new(const struct pool_switch_options *options)
 
 void pool_switch_free(struct pool_switch *pools)
 {
-    if (pools == NULL)
+    if (pools == nullptr)
         return;
     close_probe(pools);
     net_timer_free(pools->timer);
@@ -193,7 +193,7 @@ static bool cgminer_read(struct pool_switch *pools, const char *line)
         return true;
     }
     pools->awaits_login = false;
-    if (strstr(line, "\"result\":true") == NULL)
+    if (strstr(line, "\"result\":true") == nullptr)
         return false;
     net_timer_start(
         pools->timer,

@@ -24,7 +24,7 @@ struct pool_switch;
 
 // Dials in the next turn of the loop.
 struct pool_switch *pool_switch_new(const struct pool_switch_options *options);
-void pool_switch_free(struct pool_switch *pools); // Accepts NULL.
+void pool_switch_free(struct pool_switch *pools); // Accepts nullptr.
 
 // The events of the connection for mining.
 void pool_switch_note_connected(struct pool_switch *pools);

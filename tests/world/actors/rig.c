@@ -19,7 +19,7 @@
 enum rig_protocol rig_protocol_of_run(void)
 {
     const char *name = getenv("WORLD_STRATUM");
-    if (name == NULL)
+    if (name == nullptr)
         return RIG_V1;
     if (strcmp(name, "standard") == 0)
         return RIG_V2_STANDARD;
@@ -32,11 +32,11 @@ enum rig_protocol rig_protocol_of_run(void)
 const char *owner_address(struct world *world, const char *chain, const char *name)
 {
     const struct aux_chain *aux = aux_chain_by_name(chain);
-    const struct chain_params *params = aux != NULL ? &aux->params : chain_params_by_name(chain);
+    const struct chain_params *params = aux != nullptr ? &aux->params : chain_params_by_name(chain);
     char address[ADDRESS_SIZE_MAX];
     struct hash256 hash = sha256_once(name, strcspn(name, "."));
     struct script script = script_p2pkh(hash.bytes);
-    if (aux == NULL && chain_has_segwit(params))
+    if (aux == nullptr && chain_has_segwit(params))
         assert_true(script_witness(0, hash.bytes, 20, &script));
     assert_true(address_encode(params, &script, address));
     return world_text(world, "%s", address);
@@ -74,7 +74,7 @@ static void count_time(struct rig *rig)
 static void forget_connection(struct rig *rig, const char *reason)
 {
     count_time(rig);
-    if (rig->pools != NULL)
+    if (rig->pools != nullptr)
         pool_switch_note_closed(rig->pools, miner_client_state(rig->client) == CLIENT_FAILED &&
                                                 miner_client_wants_reconnect(rig->client));
     else if (rig->job_id[0] == '\0' && rig->silence_s < rig->model.habits.return_s)
@@ -83,7 +83,7 @@ static void forget_connection(struct rig *rig, const char *reason)
         rig->job_lost_ms = world_elapsed(rig->world);
     rig->job_id[0] = '\0';
     net_timer_stop(rig->job_timer);
-    rig->connection = NULL;
+    rig->connection = nullptr;
     rig->error = world_text(rig->world, "%s", reason);
     net_timer_stop(rig->habits_timer);
     buffer_reset(&rig->input);
@@ -95,9 +95,9 @@ static void close_connection(struct rig *rig, const char *reason)
 {
     static const struct net_connection_events ignored = {.received = ignore_bytes,
                                                          .closed = ignore_end};
-    if (rig->connection == NULL)
+    if (rig->connection == nullptr)
         return;
-    net_connection_hand_over(rig->connection, &ignored, NULL);
+    net_connection_hand_over(rig->connection, &ignored, nullptr);
     net_connection_close(rig->connection);
     forget_connection(rig, reason);
 }
@@ -115,7 +115,7 @@ static void on_connected(void *context, struct net_connection *)
                        rig_now_us(rig));
     if (has_v1_habits(rig))
         v1_habits_begin(&rig->habits, net_loop_now(rig->loop).mono);
-    if (rig->pools != NULL)
+    if (rig->pools != nullptr)
         pool_switch_note_connected(rig->pools);
     rig_flush(rig);
 }
@@ -165,7 +165,7 @@ static void begin_job(struct rig *rig, const struct device_channel *channel)
     if (rig->silence_s > 0)
         rig->awake_ms = world_elapsed(rig->world) + rig->silence_s * SECOND;
     rig->silence_s = 0;
-    if (rig->pools != NULL)
+    if (rig->pools != nullptr)
         pool_switch_note_job(rig->pools);
     if (wait_ms > 0)
         net_timer_start(rig->job_timer, mono_after(net_loop_now(rig->loop).mono, wait_ms));
@@ -210,11 +210,11 @@ static bool read_lines(struct rig *rig)
 {
     bool is_fine = true;
     for (const uint8_t *end; is_fine && rig->input.size > 0 &&
-                             (end = memchr(rig->input.data, '\n', rig->input.size)) != NULL;) {
+                             (end = memchr(rig->input.data, '\n', rig->input.size)) != nullptr;) {
         size_t size = (size_t)(end + 1 - rig->input.data);
         char *line = strndup((const char *)rig->input.data, size);
         buffer_consume(&rig->input, size);
-        is_fine = rig->pools == NULL || pool_switch_note_line(rig->pools, line);
+        is_fine = rig->pools == nullptr || pool_switch_note_line(rig->pools, line);
         is_fine &= v1_habits_receive(&rig->habits, line, net_loop_now(rig->loop).mono);
         free(line);
     }
@@ -240,7 +240,7 @@ static struct net_connect_options target_of(void *context)
 {
     const struct rig *rig = context;
     return (struct net_connect_options){
-        .host = rig->server != NULL ? rig->server : host_ip(shoal_host(rig->node)),
+        .host = rig->server != nullptr ? rig->server : host_ip(shoal_host(rig->node)),
         .port = rig->port};
 }
 
@@ -299,23 +299,23 @@ void rig_switch_off(struct rig *rig)
 {
     rig_disconnect(rig);
     pool_switch_free(rig->pools);
-    rig->pools = NULL;
+    rig->pools = nullptr;
 }
 
 bool rig_is_switched_on(const struct rig *rig)
 {
-    return rig->pools != NULL;
+    return rig->pools != nullptr;
 }
 
 bool rig_is_at_backup(const struct rig *rig)
 {
-    return rig->pools != NULL && pool_switch_is_at_backup(rig->pools);
+    return rig->pools != nullptr && pool_switch_is_at_backup(rig->pools);
 }
 
 // A refusal comes at once, but the answer to a valid login only with the first job.
 static bool has_login_ended(const struct rig *rig)
 {
-    if (rig->connection == NULL || miner_client_state(rig->client) == CLIENT_MINING)
+    if (rig->connection == nullptr || miner_client_state(rig->client) == CLIENT_MINING)
         return true;
     int64_t waited_ms = world_elapsed(rig->world) - rig->dialed_ms;
     if (rig->settings.pools.list[0].is_v2)
@@ -359,16 +359,16 @@ static void end(void *context)
 
 static const char *password_for(struct world *world, const char *options)
 {
-    if (options == NULL)
+    if (options == nullptr)
         return FIXED_DIFFICULTY;
-    return strstr(options, "d=") != NULL ? options
-                                         : world_text(world, "%s," FIXED_DIFFICULTY, options);
+    return strstr(options, "d=") != nullptr ? options
+                                            : world_text(world, "%s," FIXED_DIFFICULTY, options);
 }
 
 static void follow_model(struct rig *rig, const struct rig_options *options)
 {
     rig->model = *options->model;
-    if (options->agent == NULL && rig->model.agent != NULL)
+    if (options->agent == nullptr && rig->model.agent != nullptr)
         rig->settings.agent = rig->model.agent;
     if (options->extranonce_min == 0)
         rig->settings.extranonce_min = (uint16_t)rig->model.extranonce2_min;
@@ -403,15 +403,15 @@ struct rig *rig_new(struct shoal *node, const struct rig_options *options)
     rig->has_cheap_pow = options->has_cheap_pow;
     rig->node = node;
     rig->server = options->server;
-    rig->loop = host_loop(world_host(world, options->host != NULL ? options->host : "rigs"));
-    rig->address = options->address != NULL
+    rig->loop = host_loop(world_host(world, options->host != nullptr ? options->host : "rigs"));
+    rig->address = options->address != nullptr
                        ? options->address
                        : owner_address(world, pool->chain->name, options->name);
     rig->aux_address = options->aux_address;
-    if (pool->aux_chain != NULL && rig->aux_address == NULL)
+    if (pool->aux_chain != nullptr && rig->aux_address == nullptr)
         rig->aux_address =
             owner_address(world, pool->aux_chain->params.name,
-                          options->aux_name != NULL ? options->aux_name : options->name);
+                          options->aux_name != nullptr ? options->aux_name : options->name);
     rig->user = world_text(world, "%s%s", rig->address, worker);
     rig->error = "not connected yet";
     rig->settings = (struct miner_settings){
@@ -419,10 +419,10 @@ struct rig *rig_new(struct shoal *node, const struct rig_options *options)
                   .count = 1},
         .users = {.items = {rig->user}, .count = 1},
         .password = options->has_vardiff ? "x" : password_for(world, options->password),
-        .doge = options->omits_aux_address    ? NULL
+        .doge = options->omits_aux_address    ? nullptr
                 : options->has_no_aux_address ? "none"
                                               : rig->aux_address,
-        .agent = options->agent != NULL ? options->agent : "shoal-miner/" SHOAL_VERSION,
+        .agent = options->agent != nullptr ? options->agent : "shoal-miner/" SHOAL_VERSION,
         .pow = pool->chain->pow,
         .hashrate = options->hashrate,
         .suggest_difficulty = options->suggested,
@@ -433,7 +433,7 @@ struct rig *rig_new(struct shoal *node, const struct rig_options *options)
         .version_mask = options->has_fixed_version ? 0 : version_mask,
         .ignores_version_mask = options->ignores_version_mask,
         .wants_extranonce = !options->keeps_extranonce};
-    if (options->model != NULL)
+    if (options->model != nullptr)
         follow_model(rig, options);
     rig->config = (struct client_config){.settings = &rig->settings,
                                          .env = world_env(world),
@@ -452,7 +452,7 @@ struct rig *rig_new(struct shoal *node, const struct rig_options *options)
 
 struct rig *rig_start(struct shoal *node, const char *name)
 {
-    return rig_start_with(node, name, RIG_ANY, NULL);
+    return rig_start_with(node, name, RIG_ANY, nullptr);
 }
 
 struct rig *rig_start_with(struct shoal *node, const char *name, enum rig_protocol protocol,
@@ -468,7 +468,7 @@ struct rig *rig_start_with(struct shoal *node, const char *name, enum rig_protoc
 
 bool rig_is_connected(const struct rig *rig)
 {
-    return rig->connection != NULL;
+    return rig->connection != nullptr;
 }
 
 const char *rig_error(const struct rig *rig)
@@ -549,7 +549,7 @@ const char *rig_unusable(const struct rig *rig)
     case RIG_LACKS_NOTHING:
         break;
     }
-    return NULL;
+    return nullptr;
 }
 
 uint64_t rig_interruptions(const struct rig *rig)
@@ -560,7 +560,7 @@ uint64_t rig_interruptions(const struct rig *rig)
 bool rig_is_silent(const struct rig *rig)
 {
     return !rig_has_job(rig) || world_elapsed(rig->world) < rig->awake_ms ||
-           (rig->pools != NULL && pool_switch_is_away(rig->pools));
+           (rig->pools != nullptr && pool_switch_is_away(rig->pools));
 }
 
 struct hashing_time rig_hashing_time(struct rig *rig)

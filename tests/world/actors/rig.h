@@ -29,17 +29,17 @@ enum rig_protocol rig_protocol_of_run(void);
 struct rig_options {
     // "ana" or "ana.worker". The part before the dot selects the addresses: see owner_address.
     const char *name;
-    const char *address;     // as it is typed; NULL: that of `name`
-    const char *aux_name;    // selects the address on the auxiliary chain; NULL: `name` does
-    const char *aux_address; // as it is typed; NULL: that of `aux_name`
+    const char *address;     // as it is typed; nullptr: that of `name`
+    const char *aux_name;    // selects the address on the auxiliary chain; nullptr: `name` does
+    const char *aux_address; // as it is typed; nullptr: that of `aux_name`
     bool has_no_aux_address; // logs in with "doge=none"
     bool omits_aux_address;  // logs in without "doge="
     enum rig_protocol protocol;
     const char *password; // options such as "solo"; a fixed, tiny difficulty unless it has "d="
     bool has_vardiff;     // the node chooses the difficulty
     const char *agent;
-    const char *host;          // NULL: "rigs"
-    const char *server;        // the IP address to which it connects; NULL: that of the node
+    const char *host;          // nullptr: "rigs"
+    const char *server;        // the IP address to which it connects; nullptr: that of the node
     uint64_t hashrate;         // the hashrate that a Stratum V2 channel reports
     double suggested;          // by mining.suggest_difficulty; 0: nothing
     uint16_t port;             // of the node; 0: SHOAL_STRATUM_PORT
@@ -51,8 +51,8 @@ struct rig_options {
     // It finds shares of any difficulty by cheap_pow.h, each with a hash above half its target.
     // rig_mine then costs only as much as its shares.
     bool has_cheap_pow;
-    // The device that it behaves like; copied. It sets the defaults of the members above. NULL: it
-    // can use any job.
+    // The device that it behaves like; copied. It sets the defaults of the members above. nullptr:
+    // it can use any job.
     const struct device_model *model;
 };
 
@@ -112,7 +112,7 @@ double rig_difficulty(const struct rig *rig);
 size_t rig_coinbase_size(const struct rig *rig);
 // What its last job lacks, even after a disconnect. Shares for such a job are invalid or not sent.
 enum rig_lack rig_lack(const struct rig *rig);
-// The same in words, such as "an extranonce2 of 2 bytes"; NULL if it can use the job.
+// The same in words, such as "an extranonce2 of 2 bytes"; nullptr if it can use the job.
 const char *rig_unusable(const struct rig *rig);
 // Increases with each job that makes the miner abandon its work.
 uint64_t rig_interruptions(const struct rig *rig);

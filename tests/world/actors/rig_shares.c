@@ -42,7 +42,7 @@ static struct u256 link_target(const struct rig *rig)
         shoal_ask(rig->node, "{\"command\":\"credits\",\"from\":%lld}", (long long)height - 1);
     struct json_value tip = value_at(credits, height == 1 ? "links.0" : "links.1");
     int64_t before = height == 1 ? pool->genesis_time : integer_at(credits, "links.0.time");
-    uint32_t bits = (uint32_t)strtoul(text_at(tip, "link_bits"), NULL, 16);
+    uint32_t bits = (uint32_t)strtoul(text_at(tip, "link_bits"), nullptr, 16);
     bits = retarget_link_bits(pool, bits, (uint32_t)integer_at(tip, "time"), (uint32_t)before);
     // Easing counts levels, which no document shows. The harder target also gives a link.
     if (pool->chain->fast_time != 0)
@@ -149,12 +149,13 @@ static struct rig_share find_kind(struct rig *rig, enum rig_share_kind kind)
     const struct pool *pool = shoal_pool(rig->node);
     const struct u256 job = rig_working_channel(rig)->target;
     const struct u256 block = expanded(rig_job(rig)->bits);
-    const struct u256 any_block = pool->aux_chain != NULL ? expanded(COIN_DAEMON_AUX_BITS) : block;
+    const struct u256 any_block =
+        pool->aux_chain != nullptr ? expanded(COIN_DAEMON_AUX_BITS) : block;
     struct u256 link, grain;
     switch (kind) {
     case SHARE_TOO_EASY:
         // With a margin, because a difficulty is sent with few digits.
-        return find_between(rig, u256_multiply_u64(&job, 2, NULL), u256_max());
+        return find_between(rig, u256_multiply_u64(&job, 2, nullptr), u256_max());
     case SHARE_PLAIN:
         link = link_target(rig);
         assert_true(retarget_grain_target(pool, &link, 0, &grain));
@@ -162,7 +163,7 @@ static struct rig_share find_kind(struct rig *rig, enum rig_share_kind kind)
     case SHARE_GRAIN:
         // The heaviest grain that is no link, because the miner's grain shift is not known.
         link = link_target(rig);
-        return find_between(rig, link, u256_multiply_u64(&link, 2, NULL));
+        return find_between(rig, link, u256_multiply_u64(&link, 2, nullptr));
     case SHARE_LINK:
         return find_between(rig, any_block, link_target(rig));
     case SHARE_AUX_BLOCK:
@@ -186,7 +187,7 @@ struct rig_share rig_find(struct rig *rig, enum rig_share_kind kind)
 static struct scan_hit spoil(struct rig *rig, const struct client_task *task, uint32_t nonce)
 {
     struct u256 all = u256_max(), eighth = u256_shift_right(&all, 3);
-    struct u256 missed = u256_multiply_u64(&eighth, 7, NULL);
+    struct u256 missed = u256_multiply_u64(&eighth, 7, nullptr);
     struct rig_share share = {.task = *task};
     share.task.first = nonce * NONCES_AT_ONCE; // apart from those of other shares
     share.task.count = NONCES_AT_ONCE;

@@ -9,7 +9,7 @@
 struct rig {
     struct world *world;
     struct shoal *node;
-    const char *server; // NULL: the node
+    const char *server; // nullptr: the node
     uint16_t port;
     struct net_loop *loop;
     const char *address, *aux_address, *user;
@@ -19,7 +19,7 @@ struct rig {
     struct miner_client *client;
     struct scanner *scanner;
     bool has_cheap_pow;
-    struct net_connection *connection; // NULL: none
+    struct net_connection *connection; // nullptr: none
     const char *error;
     struct device_model model;
     struct extranonce first_extranonce; // of the connection; all zero before its first job
@@ -32,7 +32,7 @@ struct rig {
     struct v1_habits habits;
     struct net_timer *habits_timer;
     struct buffer input;       // an incomplete line, if it has such habits
-    struct pool_switch *pools; // NULL unless it is switched on
+    struct pool_switch *pools; // nullptr unless it is switched on
     int64_t dialed_ms, job_lost_ms;
 
     unsigned silence_s; // from its next job on

@@ -10,7 +10,7 @@ struct shoal *scene_add_node(const struct scene *scene, const char *name)
     // Without this minimum, no job would be easier than a grain.
     shoal_configure(node, "daemon = %s\nstratum-difficulty-min = 1e-9",
                     coin_daemon_url(scene->daemon));
-    if (scene->aux_daemon != NULL)
+    if (scene->aux_daemon != nullptr)
         shoal_configure(node, "aux-daemon = %s", coin_daemon_url(scene->aux_daemon));
     return node;
 }
@@ -56,7 +56,7 @@ void scene_use_setup(const struct scene *scene)
     const char *text = world_text(
         scene->world, "pool = %s.pool\nfirst-node = 1\ndaemon = %s\n[aux]\ndaemon = %s\n", data,
         coin_daemon_url(scene->daemon),
-        scene->aux_daemon == NULL ? "" : coin_daemon_url(scene->aux_daemon));
+        scene->aux_daemon == nullptr ? "" : coin_daemon_url(scene->aux_daemon));
     shoal_configure(scene->node, "pool =\nfirst-node =\ndaemon =\naux-daemon =");
     assert_int_equal(mkdir(data, 0700), 0);
     assert_true(private_file_write(world_text(scene->world, "%s/setup.conf", data), text,

@@ -24,10 +24,10 @@
 struct scene {
     struct world *world;
     struct coin_daemon *daemon;     // on the host "daemon"
-    struct coin_daemon *aux_daemon; // on "aux-daemon"; NULL without merged mining
+    struct coin_daemon *aux_daemon; // on "aux-daemon"; nullptr without merged mining
     struct pool pool;
     struct shoal *node; // on "node"
-    struct rig *rig;    // "ana.rig"; NULL before scene_start
+    struct rig *rig;    // "ana.rig"; nullptr before scene_start
 };
 
 // The daemon runs; the node is configured and not started.

@@ -15,7 +15,7 @@ enum tunnel_step { AT_GREETING, AT_LOGIN, AT_REQUEST, AT_DIAL, AT_RELAY };
 // It is freed with the last of its two connections.
 struct tunnel {
     LIST_ENTRY(tunnel) link;
-    struct socks_proxy *proxy; // NULL after the world's end
+    struct socks_proxy *proxy; // nullptr after the world's end
     struct net_connection *client, *target;
     struct net_timer *timer;
     enum tunnel_step step;
@@ -72,7 +72,7 @@ static void read_login(struct tunnel *tunnel, struct reader *in)
     read_part(in, password);
     assert_true(!in->failed && in->left == 0);
     snprintf(login, sizeof(login), "%s:%s", user, password);
-    bool is_right = demanded == NULL || strcmp(login, demanded) == 0;
+    bool is_right = demanded == nullptr || strcmp(login, demanded) == 0;
     net_connection_write(tunnel->client, is_right ? "\1\0" : "\1\1", 2);
     tunnel->step = AT_REQUEST;
     if (!is_right)
@@ -117,7 +117,7 @@ static void on_received(void *context, struct net_connection *connection, const 
         read_login(tunnel, &in);
     else if (tunnel->step == AT_REQUEST)
         read_request(tunnel, &in);
-    else if (other != NULL)
+    else if (other != nullptr)
         net_connection_write(other, data, size);
 }
 
@@ -125,15 +125,15 @@ static void on_closed(void *context, struct net_connection *connection, const ch
 {
     struct tunnel *tunnel = context;
     bool is_client = connection == tunnel->client;
-    *(is_client ? &tunnel->client : &tunnel->target) = NULL;
+    *(is_client ? &tunnel->client : &tunnel->target) = nullptr;
     struct net_connection *other = is_client ? tunnel->target : tunnel->client;
     net_timer_stop(tunnel->timer);
-    if (other != NULL && !is_client && tunnel->step == AT_DIAL) {
+    if (other != nullptr && !is_client && tunnel->step == AT_DIAL) {
         reply(tunnel, strcmp(reason, "connection refused") == 0 ? 5 : 4);
-    } else if (other != NULL) {
+    } else if (other != nullptr) {
         net_connection_close(other);
     } else {
-        if (tunnel->proxy != NULL)
+        if (tunnel->proxy != nullptr)
             LIST_REMOVE(tunnel, link);
         net_timer_free(tunnel->timer);
         free(tunnel);
@@ -183,11 +183,11 @@ void socks_proxy_stop(struct socks_proxy *proxy)
 {
     struct tunnel *tunnel;
     net_listener_close(proxy->listener);
-    proxy->listener = NULL;
+    proxy->listener = nullptr;
     LIST_FOREACH(tunnel, &proxy->tunnels, link) {
-        if (tunnel->client != NULL)
+        if (tunnel->client != nullptr)
             net_connection_reset(tunnel->client);
-        if (tunnel->target != NULL)
+        if (tunnel->target != nullptr)
             net_connection_reset(tunnel->target);
     }
 }
@@ -198,7 +198,7 @@ static void end_proxy(void *context)
     struct tunnel *tunnel;
     socks_proxy_stop(proxy);
     LIST_FOREACH(tunnel, &proxy->tunnels, link)
-        tunnel->proxy = NULL;
+        tunnel->proxy = nullptr;
     free(proxy->targets);
     free(proxy);
 }
@@ -229,6 +229,6 @@ size_t socks_proxy_requests(const struct socks_proxy *proxy, const char *text)
 {
     size_t count = 0;
     for (size_t i = 0; i < proxy->targets_count; i++)
-        count += strstr(proxy->targets[i], text) != NULL;
+        count += strstr(proxy->targets[i], text) != nullptr;
     return count;
 }

@@ -22,7 +22,7 @@ enum socks_fault {
 // A test may change these at any time.
 struct socks_settings {
     enum socks_fault fault;
-    const char *login; // "user:password" that it demands; NULL: it accepts any, as Tor does
+    const char *login; // "user:password" that it demands; nullptr: it accepts any, as Tor does
     int64_t delay_ms;  // before it dials a target, as for a new circuit
 };
 

@@ -11,7 +11,7 @@
 unsigned long v1_answered_id(const char *line)
 {
     static const char head[] = "{\"id\":";
-    return strncmp(line, head, strlen(head)) == 0 ? strtoul(line + strlen(head), NULL, 10) : 0;
+    return strncmp(line, head, strlen(head)) == 0 ? strtoul(line + strlen(head), nullptr, 10) : 0;
 }
 
 static bool logs_in_at_once(const struct v1_habits *habits)
@@ -99,14 +99,14 @@ bool v1_habits_receive(struct v1_habits *habits, const char *line, struct mono_t
 {
     if (v1_answered_id(line) != 0)
         return receive_answer(habits, line, now);
-    bool is_job = strstr(line, "\"mining.notify\"") != NULL;
-    if (habits->model->habits.job_lag_s == 0 || strstr(line, "\"mining.") == NULL)
+    bool is_job = strstr(line, "\"mining.notify\"") != nullptr;
+    if (habits->model->habits.job_lag_s == 0 || strstr(line, "\"mining.") == nullptr)
         return pass_on(habits, line, now);
     habits->late = memory_grow(habits->late, habits->late_count, &habits->late_capacity,
                                sizeof(*habits->late));
     habits->late[habits->late_count++] = (struct late_line){
         .due = mono_after(now, habits->model->habits.job_lag_s * SECOND), .text = strdup(line)};
-    return !is_job || strstr(line, "true]") == NULL || pass_on_late(habits, MONO_NEVER, now);
+    return !is_job || strstr(line, "true]") == nullptr || pass_on_late(habits, MONO_NEVER, now);
 }
 
 bool v1_habits_tick(struct v1_habits *habits, struct mono_time now)
@@ -125,6 +125,6 @@ void v1_habits_end(struct v1_habits *habits)
     for (size_t i = 0; i < habits->late_count; i++)
         free(habits->late[i].text);
     free(habits->late);
-    habits->late = NULL;
+    habits->late = nullptr;
     habits->late_count = habits->late_capacity = 0;
 }

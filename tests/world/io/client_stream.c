@@ -6,10 +6,10 @@
 #include "tests/world/io/internal.h"
 
 struct client_stream {
-    struct net_connection *connection; // NULL after its end
+    struct net_connection *connection; // nullptr after its end
     struct client_stream_events events;
     void *context;
-    const char *failure; // why its host has no address; NULL: it has one
+    const char *failure; // why its host has no address; nullptr: it has one
     bool is_closed;      // by the owner; it is freed at the end of the connection
 };
 
@@ -28,11 +28,12 @@ static void on_received(void *context, struct net_connection *, const uint8_t *d
 static void on_closed(void *context, struct net_connection *, const char *reason)
 {
     struct client_stream *stream = context;
-    stream->connection = NULL;
+    stream->connection = nullptr;
     if (stream->is_closed)
         free(stream);
     else
-        stream->events.closed(stream->context, stream->failure != NULL ? stream->failure : reason);
+        stream->events.closed(stream->context,
+                              stream->failure != nullptr ? stream->failure : reason);
 }
 
 struct client_stream *client_stream_open(struct net_loop *loop,
@@ -62,13 +63,13 @@ struct client_stream *client_stream_open(struct net_loop *loop,
 
 void client_stream_write(struct client_stream *stream, const void *data, size_t size)
 {
-    if (stream->connection != NULL)
+    if (stream->connection != nullptr)
         net_connection_write(stream->connection, data, size);
 }
 
 void client_stream_close(struct client_stream *stream)
 {
-    if (stream == NULL || stream->connection == NULL) {
+    if (stream == nullptr || stream->connection == nullptr) {
         free(stream);
         return;
     }

@@ -32,7 +32,7 @@ static bool has_text(const struct lmdb_pages *pages, uint64_t number, const char
     uint8_t *page = memory_new(1, pages->size);
     assert_int_equal(lmdb_pages_read(pages, number * pages->size, page, pages->size), 0);
     bool is_found = lmdb_number_at(page + FLAGS_OFFSET, 2) == FLAG_LEAF &&
-                    memmem(page, pages->size, text, strlen(text)) != NULL;
+                    memmem(page, pages->size, text, strlen(text)) != nullptr;
     free(page);
     return is_found;
 }

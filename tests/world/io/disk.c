@@ -57,7 +57,7 @@ static struct disk *disk_of(const struct store *store)
 
 static void wake(struct disk *disk)
 {
-    if (disk->options.wake != NULL && !disk->loop->is_dead)
+    if (disk->options.wake != nullptr && !disk->loop->is_dead)
         disk->options.wake(disk->options.context);
 }
 
@@ -363,7 +363,7 @@ static void take_over(struct store_kind *kind)
     kind->get = disk_get;
     kind->each = disk_each;
     kind->close = disk_close;
-    kind->end_start = NULL; // the real reader always waits, so it cannot change the order
+    kind->end_start = nullptr; // the real reader always waits, so it cannot change the order
     kind->reading = disk_reading;
     kind->health = disk_health;
     kind->describe_health = disk_describe_health;
@@ -378,13 +378,13 @@ static void take_over(struct store_kind *kind)
 struct store *__wrap_store_lmdb_open(const struct store_lmdb_options *options, struct error *error)
 {
     struct net_loop *loop = the_world->starting;
-    if (loop == NULL)
+    if (loop == nullptr)
         return __real_store_lmdb_open(options, error);
     struct store_lmdb_options without_wake = *options;
-    without_wake.wake = NULL;
+    without_wake.wake = nullptr;
     struct store *store = __real_store_lmdb_open(&without_wake, error);
-    if (store == NULL)
-        return NULL;
+    if (store == nullptr)
+        return nullptr;
     struct disk *disk = memory_new(1, sizeof(*disk));
     *disk = (struct disk){.kind = *store->kind,
                           .real = store->kind,

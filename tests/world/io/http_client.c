@@ -65,7 +65,7 @@ static void on_answered(void *context, struct visit *visit)
     const struct http_call *call = &exchange->call;
     struct visit_answer *got = visit_answer(visit);
     size_t size_max = call->reply_size_max > 0 ? call->reply_size_max : LIMIT_RPC_REPLY_SIZE;
-    if (call->sift != NULL && got->body.size > 0)
+    if (call->sift != nullptr && got->body.size > 0)
         sift(call, &got->body);
     if (call->cuts_reply && got->body.size > size_max)
         got->body.size = size_max;
@@ -91,7 +91,8 @@ static void on_time_limit(void *context, struct now)
 static const char *write_basic(const struct http_call *call, char out[BASIC_SIZE])
 {
     char pair[2 * HTTP_SECRET_SIZE];
-    snprintf(pair, sizeof(pair), "%s:%s", call->user, call->password == NULL ? "" : call->password);
+    snprintf(pair, sizeof(pair), "%s:%s", call->user,
+             call->password == nullptr ? "" : call->password);
     size_t size = (size_t)snprintf(out, BASIC_SIZE, "Basic ");
     sodium_bin2base64(out + size, BASIC_SIZE - size, (const uint8_t *)pair, strlen(pair),
                       sodium_base64_VARIANT_ORIGINAL);
@@ -110,20 +111,20 @@ struct http_exchange *http_client_start(struct http_client *client, const struct
                                         route.way == CLIENT_WAY_PROXY || exchange->lacks_proxy,
                                     .answered = on_answered,
                                     .context = exchange};
-    if (request->body != NULL) {
+    if (request->body != nullptr) {
         options.method = HTTP_POST;
         options.body = request->body;
         options.body_size = request->body_size;
         options.fields[HTTP_CONTENT_TYPE] =
-            request->content_type != NULL ? request->content_type : "application/json";
+            request->content_type != nullptr ? request->content_type : "application/json";
     }
     options.fields[HTTP_USER_AGENT] = request->user_agent;
-    if (request->user != NULL)
+    if (request->user != nullptr)
         options.fields[HTTP_AUTHORIZATION] = write_basic(request, basic);
     exchange->visit = visit_begin(client->loop, &options);
-    if (exchange->visit == NULL) {
+    if (exchange->visit == nullptr) {
         free(exchange);
-        return NULL;
+        return nullptr;
     }
     exchange->call = *request;
     exchange->started_ms = the_world->elapsed_ms;
@@ -138,7 +139,7 @@ struct http_exchange *http_client_start(struct http_client *client, const struct
 
 void http_exchange_cancel(struct http_exchange *exchange)
 {
-    if (exchange == NULL)
+    if (exchange == nullptr)
         return;
     LIST_REMOVE(exchange, link);
     exchange_free(exchange);
@@ -147,7 +148,7 @@ void http_exchange_cancel(struct http_exchange *exchange)
 struct http_client *http_client_new(struct net_loop *loop)
 {
     if (loop->lacks_http_clients)
-        return NULL;
+        return nullptr;
     struct http_client *client = memory_new(1, sizeof(*client));
     client->loop = loop;
     return client;
@@ -160,7 +161,7 @@ struct net_loop *http_client_loop(const struct http_client *client)
 
 void http_client_free(struct http_client *client)
 {
-    while (client != NULL && !LIST_EMPTY(&client->exchanges))
+    while (client != nullptr && !LIST_EMPTY(&client->exchanges))
         http_exchange_cancel(LIST_FIRST(&client->exchanges));
     free(client);
 }

@@ -13,7 +13,7 @@ enum served_state { WAITING, HELD, STREAMING };
 struct served_request {
     TAILQ_ENTRY(served_request) link;
     struct http_server *server;
-    struct visit *visit; // NULL: the client has left
+    struct visit *visit; // nullptr: the client has left
     struct http_request request;
     struct net_timer *timer;
     enum served_state state;
@@ -36,16 +36,16 @@ static uint64_t last_ticket;
 static struct served_request *find(const struct http_server *server, uint64_t ticket)
 {
     struct served_request *served = TAILQ_FIRST(&server->requests);
-    while (served != NULL && served->request.ticket != ticket)
+    while (served != nullptr && served->request.ticket != ticket)
         served = TAILQ_NEXT(served, link);
     return served;
 }
 
 static void hang_up(struct served_request *served)
 {
-    if (served->visit != NULL)
+    if (served->visit != nullptr)
         visit_hang_up(served->visit);
-    served->visit = NULL;
+    served->visit = nullptr;
 }
 
 static void drop(struct served_request *served)
@@ -69,23 +69,23 @@ static bool refuse(const struct http_server *server, const struct http_request *
     const struct http_server_options *options = &server->options;
     struct error reason;
     if (request->body_size > options->body_size_max)
-        return !http_reply_fail(reply, 413, NULL, "The body of the request is too large.");
+        return !http_reply_fail(reply, 413, nullptr, "The body of the request is too large.");
     if (!http_guard_allows(request, options, &reason))
-        return !http_reply_fail(reply, 403, NULL, reason.text);
-    if (request->is_loopback || options->limiter == NULL ||
+        return !http_reply_fail(reply, 403, nullptr, reason.text);
+    if (request->is_loopback || options->limiter == nullptr ||
         options->limiter(options->limiter_context, request,
                          net_loop_now(server->binding.loop).mono))
         return false;
-    return !http_reply_fail(reply, 429, NULL, "Too many requests from this address.");
+    return !http_reply_fail(reply, 429, nullptr, "Too many requests from this address.");
 }
 
 static void on_timer(void *context, struct now)
 {
     struct served_request *served = context;
     struct http_server *server = served->server;
-    if (served->state == HELD && server->options.abandoned != NULL)
+    if (served->state == HELD && server->options.abandoned != nullptr)
         server->options.abandoned(server->options.context, served->request.ticket);
-    if (served->state != WAITING || served->visit == NULL) {
+    if (served->state != WAITING || served->visit == nullptr) {
         drop(served);
         return;
     }
@@ -114,37 +114,37 @@ struct served_request *served_request_begin(struct http_server *server, struct v
 
 void served_request_abandon(struct served_request *served)
 {
-    served->visit = NULL;
+    served->visit = nullptr;
     timer_start_in(served->timer, 0);
 }
 
 void http_server_answer(struct http_server *server, uint64_t ticket, struct http_reply *reply)
 {
     struct served_request *served = find(server, ticket);
-    if (served != NULL && server->binding.loop->is_dead)
+    if (served != nullptr && server->binding.loop->is_dead)
         hang_up(served);
-    bool is_awaited = served != NULL && served->visit != NULL;
+    bool is_awaited = served != nullptr && served->visit != nullptr;
     if (!reply->is_stream)
         http_reply_finish(reply);
     if (reply->has_parts) {
-        if (served != NULL) {
+        if (served != nullptr) {
             served->first = *reply;
             served->parts = buffer_init(SIZE_MAX);
         }
         http_server_send_part(server, ticket, reply->body, false);
-        reply->body = NULL;
+        reply->body = nullptr;
         return;
     }
     if (is_awaited)
         visit_reply(served->visit, reply);
     http_body_unref(reply->body);
-    reply->body = NULL;
+    reply->body = nullptr;
     if (is_awaited && reply->is_stream) {
         served->state = STREAMING;
         served->stream_kinds = reply->stream_kinds;
         net_timer_stop(served->timer);
-    } else if (served != NULL) {
-        served->visit = NULL;
+    } else if (served != nullptr) {
+        served->visit = nullptr;
         drop(served);
     }
     if (reply->is_stream)
@@ -157,7 +157,7 @@ void http_server_send_part(struct http_server *server, uint64_t ticket, struct h
                            bool is_last)
 {
     struct served_request *served = find(server, ticket);
-    bool goes_on = served != NULL && served->visit != NULL && body != NULL;
+    bool goes_on = served != nullptr && served->visit != nullptr && body != nullptr;
     if (goes_on)
         write_bytes(&served->parts, body->data, body->size);
     http_body_unref(body);
@@ -166,7 +166,7 @@ void http_server_send_part(struct http_server *server, uint64_t ticket, struct h
         whole.has_parts = served->first.has_parts = false;
         whole.body = http_body_new(served->parts.data, served->parts.size);
         http_server_answer(server, ticket, &whole);
-    } else if (goes_on || served == NULL) {
+    } else if (goes_on || served == nullptr) {
         server->options.part_sent(server->options.context, ticket, goes_on);
     } else {
         drop(served);
@@ -175,7 +175,7 @@ void http_server_send_part(struct http_server *server, uint64_t ticket, struct h
 
 static void send_message(const struct served_request *served, const struct http_message *message)
 {
-    if (served != NULL && served->state == STREAMING && served->visit != NULL &&
+    if (served != nullptr && served->state == STREAMING && served->visit != nullptr &&
         !served->server->binding.loop->is_dead)
         visit_stream(served->visit, message);
 }
@@ -198,7 +198,7 @@ void http_server_send(struct http_server *server, uint64_t ticket, struct http_m
 void http_server_end(struct http_server *server, uint64_t ticket)
 {
     struct served_request *served = find(server, ticket);
-    if (served == NULL || served->state != STREAMING)
+    if (served == nullptr || served->state != STREAMING)
         return;
     hang_up(served);
     timer_start_in(served->timer, 0);
@@ -228,7 +228,7 @@ struct http_server *http_server_open(struct net_loop *loop,
     server->binding = (struct binding){.kind = BINDING_HTTP, .loop = loop, .owner = server};
     if (!binding_open(&server->binding, options->address, error)) {
         free(server);
-        return NULL;
+        return nullptr;
     }
     server->options = *options;
     copy_texts(server->options.names, options->names_count);
@@ -237,7 +237,7 @@ struct http_server *http_server_open(struct net_loop *loop,
         server->options.body_size_max = HTTP_BODY_SIZE_MAX;
     if (options->held_ms == 0)
         server->options.held_ms = HELD_MS;
-    server->is_secure = options->identity != NULL;
+    server->is_secure = options->identity != nullptr;
     TAILQ_INIT(&server->requests);
     server->text = buffer_init(options->reply_size_max);
     return server;
@@ -245,7 +245,7 @@ struct http_server *http_server_open(struct net_loop *loop,
 
 void http_server_close(struct http_server *server)
 {
-    if (server == NULL)
+    if (server == nullptr)
         return;
     while (!TAILQ_EMPTY(&server->requests))
         drop(TAILQ_FIRST(&server->requests));

@@ -150,11 +150,11 @@ void timer_hasten(struct net_timer *timer, int64_t ms);
 // network.c
 // An IP literal, or the name of a host.
 bool network_resolve(struct host *from, const char *name, struct ip *ip);
-// The host of the loop's proxy, if the loop can connect to it; otherwise NULL.
+// The host of the loop's proxy, if the loop can connect to it; otherwise nullptr.
 struct host *network_reach_proxy(struct net_loop *loop);
 // The way from a host to an address.
 struct route {
-    struct host *from, *to;    // to: NULL if no host has the address
+    struct host *from, *to;    // to: nullptr if no host has the address
     struct net_address source; // as the receiver sees it, without a port
     int64_t delay_ms;
     unsigned breaks; // sum of both hosts' `breaks`; any increase closes the route
@@ -165,7 +165,7 @@ uint16_t host_select_port(struct host *host);
 // The caller first sets kind, loop, owner and is_ipv6_only.
 bool binding_open(struct binding *binding, const char *address, struct error *error);
 void binding_close(struct binding *binding);
-// The owner of the binding at this address, or NULL.
+// The owner of the binding at this address, or nullptr.
 void *binding_find(enum binding_kind kind, const struct host *host,
                    const struct net_address *address);
 void *binding_find_path(const char *path);

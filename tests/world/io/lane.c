@@ -16,7 +16,7 @@ struct net_call {
 struct net_lane {
     LIST_ENTRY(net_lane) link;
     struct net_lane_options options;
-    struct net_timer *timer; // NULL without a loop
+    struct net_timer *timer; // nullptr without a loop
     TAILQ_HEAD(, net_call) calls;
     size_t load;
     unsigned callbacks; // in progress; they may free the lane
@@ -28,7 +28,7 @@ static LIST_HEAD(, net_lane) lanes;
 static bool is_held(const struct net_lane *lane)
 {
     const struct net_loop *loop = lane->options.loop;
-    return loop != NULL && (loop->are_tasks_held || loop->is_dead);
+    return loop != nullptr && (loop->are_tasks_held || loop->is_dead);
 }
 
 // Returns the task, which has left the lane.
@@ -43,21 +43,21 @@ static struct net_task take(struct net_lane *lane, struct net_call *call)
 
 static void free_data(struct net_task task)
 {
-    if (task.free_data != NULL)
+    if (task.free_data != nullptr)
         task.free_data(task.data);
 }
 
 // True if no task is left to run.
 static bool run_all(struct net_lane *lane)
 {
-    for (struct net_call *call = TAILQ_FIRST(&lane->calls), *next; call != NULL; call = next) {
+    for (struct net_call *call = TAILQ_FIRST(&lane->calls), *next; call != nullptr; call = next) {
         if (!call->has_run && is_held(lane))
             return false;
         if (!call->has_run)
             call->task.run(call->task.data, call);
         call->has_run = true;
         next = TAILQ_NEXT(call, link);
-        if (call->task.done == NULL)
+        if (call->task.done == nullptr)
             free_data(take(lane, call));
     }
     return true;
@@ -66,7 +66,8 @@ static bool run_all(struct net_lane *lane)
 static struct net_call *find_ended(const struct net_lane *lane, int64_t now_ms)
 {
     struct net_call *call = TAILQ_FIRST(&lane->calls);
-    while (call != NULL && !call->has_run && (call->give_up_ms > now_ms || call->task.done == NULL))
+    while (call != nullptr && !call->has_run &&
+           (call->give_up_ms > now_ms || call->task.done == nullptr))
         call = TAILQ_NEXT(call, link);
     return call;
 }
@@ -80,12 +81,12 @@ static void report(struct net_lane *lane, int64_t now_ms)
     TAILQ_FOREACH(call, &lane->calls, link)
     count++;
     lane->callbacks++;
-    for (; count > 0 && (call = find_ended(lane, now_ms)) != NULL; count--) {
+    for (; count > 0 && (call = find_ended(lane, now_ms)) != nullptr; count--) {
         bool has_run = call->has_run;
         struct net_task task = take(lane, call);
         if (!has_run)
             free_data(task);
-        task.done(task.context, has_run ? task.data : NULL);
+        task.done(task.context, has_run ? task.data : nullptr);
     }
     if (--lane->callbacks == 0 && lane->is_freed)
         free(lane);
@@ -118,7 +119,7 @@ struct net_lane *net_lane_new(const struct net_lane_options *options)
 {
     struct net_lane *lane = memory_new(1, sizeof(*lane));
     lane->options = *options;
-    if (options->loop != NULL)
+    if (options->loop != nullptr)
         lane->timer = net_timer_new(options->loop, on_timer, lane);
     TAILQ_INIT(&lane->calls);
     LIST_INSERT_HEAD(&lanes, lane, link);
@@ -129,7 +130,7 @@ bool net_lane_submit(struct net_lane *lane, const struct net_task *task)
 {
     size_t load = task->load > 0 ? task->load : 1;
     const struct net_loop *loop = lane->options.loop;
-    if (lane->load + load > lane->options.load_max || (loop != NULL && loop->lacks_threads))
+    if (lane->load + load > lane->options.load_max || (loop != nullptr && loop->lacks_threads))
         return false;
     struct net_call *call = memory_new(1, sizeof(*call));
     call->task = *task;
@@ -137,7 +138,7 @@ bool net_lane_submit(struct net_lane *lane, const struct net_task *task)
     call->give_up_ms = task->limit_ms > 0 ? the_world->elapsed_ms + task->limit_ms : WORLD_NEVER;
     lane->load += load;
     TAILQ_INSERT_TAIL(&lane->calls, call, link);
-    if (lane->timer != NULL)
+    if (lane->timer != nullptr)
         timer_hasten(lane->timer, 0);
     else
         run_all(lane);
@@ -156,11 +157,11 @@ void net_lane_settle(struct net_lane *lane)
 
 bool net_lane_free(struct net_lane *lane, int64_t wait_ms)
 {
-    if (lane == NULL)
+    if (lane == nullptr)
         return true;
     // On a thread, the first task would have begun.
     struct net_call *first = TAILQ_FIRST(&lane->calls);
-    if (first != NULL && !first->has_run && wait_ms != 0 && !is_held(lane))
+    if (first != nullptr && !first->has_run && wait_ms != 0 && !is_held(lane))
         first->task.run(first->task.data, first);
     while (!TAILQ_EMPTY(&lane->calls))
         free_data(take(lane, TAILQ_FIRST(&lane->calls)));

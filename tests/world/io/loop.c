@@ -47,7 +47,7 @@ struct net_proxy *net_loop_proxy(struct net_loop *loop)
 struct net_loop *net_loop_new(void)
 {
     const struct net_loop *caller = the_world->turning;
-    return host_loop(caller != NULL ? caller->host : world_host(the_world, "operator"));
+    return host_loop(caller != nullptr ? caller->host : world_host(the_world, "operator"));
 }
 
 // A task runs within a turn of its node, so that node has no further turn while the task blocks.
@@ -56,14 +56,14 @@ void net_loop_run(struct net_loop *loop)
     struct net_loop *caller = the_world->turning;
     int64_t until_ms = the_world->elapsed_ms + DAY;
     assert(caller != loop);
-    if (caller != NULL)
+    if (caller != nullptr)
         caller->is_blocked = true;
-    the_world->turning = NULL;
+    the_world->turning = nullptr;
     while (!loop->is_stopped && world_run_turn(the_world, until_ms))
         continue;
     loop->is_stopped = false;
     the_world->turning = caller;
-    if (caller != NULL)
+    if (caller != nullptr)
         caller->is_blocked = false;
 }
 
@@ -75,17 +75,17 @@ void net_loop_stop(struct net_loop *loop)
 static void fire(struct net_timer *timer)
 {
     net_timer_stop(timer);
-    if (timer->fired != NULL)
+    if (timer->fired != nullptr)
         timer->fired(timer->context, net_loop_now(timer->loop));
 }
 
 void net_loop_free(struct net_loop *loop)
 {
-    if (loop == NULL)
+    if (loop == nullptr)
         return;
     connections_end(loop);
     const struct net_timer *first;
-    while ((first = TAILQ_FIRST(&loop->running)) != NULL &&
+    while ((first = TAILQ_FIRST(&loop->running)) != nullptr &&
            first->deadline_ms <= net_loop_now(loop).mono.ms)
         fire(TAILQ_FIRST(&loop->running));
     assert(loop->timers_count == 0 && "an object on the loop was not freed before it");
@@ -98,22 +98,22 @@ static void run_turn(struct world *world, struct net_loop *loop)
 {
     uint64_t last_start = world->last_start;
     struct net_timer *timer;
-    assert(world->turning == NULL && "a callback must not advance the time");
+    assert(world->turning == nullptr && "a callback must not advance the time");
     world->turning = loop;
-    while (!loop->is_dead && (timer = TAILQ_FIRST(&loop->running)) != NULL &&
+    while (!loop->is_dead && (timer = TAILQ_FIRST(&loop->running)) != nullptr &&
            timer->start <= last_start && timer->deadline_ms <= net_loop_now(loop).mono.ms)
         fire(timer);
     assert(!loop->is_deferring && "the jobs of a slice must be out before the loop goes on");
-    if (loop->turn_ended != NULL && !loop->is_dead)
+    if (loop->turn_ended != nullptr && !loop->is_dead)
         loop->turn_ended(loop->turn_context, net_loop_now(loop));
-    world->turning = NULL;
-    if (loop->is_stopped && loop->owner.stopped != NULL)
+    world->turning = nullptr;
+    if (loop->is_stopped && loop->owner.stopped != nullptr)
         loop->owner.stopped(loop->owner.context);
 }
 
 bool world_run_turn(struct world *world, int64_t until_ms)
 {
-    struct net_loop *loop, *next = NULL;
+    struct net_loop *loop, *next = nullptr;
     int64_t next_ms = WORLD_NEVER;
     uint64_t next_start = 0;
     LIST_FOREACH(loop, &world->active_loops, active_link) {
@@ -127,7 +127,7 @@ bool world_run_turn(struct world *world, int64_t until_ms)
             next_start = timer->start;
         }
     }
-    if (next == NULL || next_ms > until_ms)
+    if (next == nullptr || next_ms > until_ms)
         return false;
     if (next_ms > world->elapsed_ms || ++world->turns_at_once == TURNS_PER_MS) {
         world->elapsed_ms = next_ms > world->elapsed_ms ? next_ms : world->elapsed_ms + 1;
@@ -161,7 +161,7 @@ uint64_t net_loop_idle_ns(const struct net_loop *)
 struct wall_time net_wall_clock(void *)
 {
     const struct net_loop *loop = the_world->turning;
-    return host_now(loop != NULL ? loop->host : &(struct host){.name = NULL}).wall;
+    return host_now(loop != nullptr ? loop->host : &(struct host){.name = nullptr}).wall;
 }
 
 void net_loop_each_turn(struct net_loop *loop, net_turn_ended *turn_ended, void *context)
@@ -215,11 +215,11 @@ void net_timer_start(struct net_timer *timer, struct mono_time deadline)
     timer->deadline_ms = deadline.ms > now_ms ? deadline.ms : now_ms;
     timer->start = ++the_world->last_start;
     struct net_timer *later = TAILQ_FIRST(&loop->running);
-    if (later == NULL)
+    if (later == nullptr)
         LIST_INSERT_HEAD(&the_world->active_loops, loop, active_link);
-    while (later != NULL && later->deadline_ms <= timer->deadline_ms)
+    while (later != nullptr && later->deadline_ms <= timer->deadline_ms)
         later = TAILQ_NEXT(later, link);
-    if (later != NULL)
+    if (later != nullptr)
         TAILQ_INSERT_BEFORE(later, timer, link);
     else
         TAILQ_INSERT_TAIL(&loop->running, timer, link);
@@ -238,7 +238,7 @@ void timer_hasten(struct net_timer *timer, int64_t ms)
 
 void net_timer_free(struct net_timer *timer)
 {
-    if (timer == NULL)
+    if (timer == nullptr)
         return;
     net_timer_stop(timer);
     timer->loop->timers_count--;
@@ -265,7 +265,7 @@ void net_wake_send(struct net_wake *wake)
 
 void net_wake_free(struct net_wake *wake)
 {
-    if (wake != NULL)
+    if (wake != nullptr)
         net_timer_free(wake->timer);
     free(wake);
 }

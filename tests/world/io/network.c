@@ -16,13 +16,13 @@ static struct host *find_host(const char *name)
         if (strcmp(the_world->hosts[i].name, name) == 0)
             return &the_world->hosts[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 static struct host *find_or_add_host(struct world *world, const char *name, bool is_home)
 {
     struct host *host = find_host(name);
-    if (host != NULL)
+    if (host != nullptr)
         return host;
     assert(world->hosts_count < WORLD_HOSTS_MAX);
     size_t number = world->hosts_count++;
@@ -75,7 +75,7 @@ uint16_t host_select_port(struct host *host)
 
 void world_cut(struct world *, struct host *a, struct host *b)
 {
-    if (b == NULL)
+    if (b == nullptr)
         a->is_cut_from_all = true;
     else
         a->is_cut_from[b->number] = b->is_cut_from[a->number] = true;
@@ -108,9 +108,9 @@ bool network_resolve(struct host *from, const char *name, struct ip *ip)
     if (ip_parse(name, ip))
         return true;
     from->lookups_count++;
-    if (host == NULL && strcmp(name, "localhost") != 0)
+    if (host == nullptr && strcmp(name, "localhost") != 0)
         return false;
-    *ip = host != NULL ? host->ip : loopback;
+    *ip = host != nullptr ? host->ip : loopback;
     return true;
 }
 
@@ -125,9 +125,9 @@ struct route route_to(struct host *from, const struct net_address *address)
         if (ip_equal(&the_world->hosts[i].ip, &address->ip))
             route.to = &the_world->hosts[i];
     }
-    route.breaks = from->breaks + (route.to != NULL ? route.to->breaks : 0);
+    route.breaks = from->breaks + (route.to != nullptr ? route.to->breaks : 0);
     route.delay_ms = route.to == from ? 0 : WORLD_DELAY;
-    *(route.to != NULL ? &from->has_contacted[route.to->number] : &from->has_contacted_unknown) =
+    *(route.to != nullptr ? &from->has_contacted[route.to->number] : &from->has_contacted_unknown) =
         true;
     return route;
 }
@@ -136,10 +136,11 @@ struct host *network_reach_proxy(struct net_loop *loop)
 {
     struct net_address address = {.port = loop->proxy.url.port};
     if (!net_proxy_is_set(loop) || !network_resolve(loop->host, loop->proxy.url.host, &address.ip))
-        return NULL;
+        return nullptr;
     const struct route route = route_to(loop->host, &address);
-    bool is_up = route_is_open(&route) && binding_find(BINDING_STREAM, route.to, &address) != NULL;
-    return is_up ? route.to : NULL;
+    bool is_up =
+        route_is_open(&route) && binding_find(BINDING_STREAM, route.to, &address) != nullptr;
+    return is_up ? route.to : nullptr;
 }
 
 const char *host_contacts(const struct host *host)
@@ -173,7 +174,7 @@ bool route_is_open(const struct route *route)
 {
     const struct host *from = route->from, *to = route->to;
     return to == from ||
-           (to != NULL && has_way_to(from, to) && has_way_to(to, from) &&
+           (to != nullptr && has_way_to(from, to) && has_way_to(to, from) &&
             !from->is_cut_from[to->number] && route->breaks == from->breaks + to->breaks);
 }
 
@@ -181,9 +182,10 @@ bool route_is_open(const struct route *route)
 static bool parse_socket(const char *text, struct net_address *address)
 {
     const char *colon = strrchr(text, ':');
-    if (colon == NULL)
+    if (colon == nullptr)
         return false;
-    *address = (struct net_address){.ip = any_ipv6, .port = (uint16_t)strtoul(colon + 1, NULL, 10)};
+    *address =
+        (struct net_address){.ip = any_ipv6, .port = (uint16_t)strtoul(colon + 1, nullptr, 10)};
     return text[0] == '*' || ip_parse_host(text, (size_t)(colon - text), &address->ip);
 }
 
@@ -191,7 +193,7 @@ static bool covers(const struct binding *binding, const struct net_address *addr
 {
     const struct ip *bound = &binding->address.ip;
     bool is_ipv4 = address->ip.family == IP_V4;
-    if (binding->path != NULL || binding->address.port != address->port)
+    if (binding->path != nullptr || binding->address.port != address->port)
         return false;
     if (ip_equal(bound, &any_ipv6))
         return !is_ipv4 || !binding->is_ipv6_only;
@@ -202,14 +204,14 @@ static bool is_in_the_way(const struct binding *other, const struct binding *bin
 {
     if (other->loop == binding->loop->predecessor)
         return false;
-    if (other->path != NULL && binding->path != NULL)
+    if (other->path != nullptr && binding->path != nullptr)
         return strcmp(other->path, binding->path) == 0;
     return other->loop->host == binding->loop->host &&
            (other->kind == BINDING_DATAGRAM) == (binding->kind == BINDING_DATAGRAM) &&
            (covers(other, &binding->address) || covers(binding, &other->address));
 }
 
-// NULL if nothing prevents it.
+// nullptr if nothing prevents it.
 static const char *bind_problem(struct binding *binding, const char *text)
 {
     struct net_address *address = &binding->address;
@@ -229,17 +231,17 @@ static const char *bind_problem(struct binding *binding, const char *text)
         if (is_in_the_way(other, binding))
             return "the port is in use";
     }
-    return NULL;
+    return nullptr;
 }
 
 bool binding_open(struct binding *binding, const char *address, struct error *error)
 {
     const char *problem = bind_problem(binding, address);
-    if (problem != NULL)
+    if (problem != nullptr)
         error_set(error, "cannot listen on %.160s: %s", address, problem);
     else
         TAILQ_INSERT_TAIL(&the_world->bindings, binding, link);
-    return problem == NULL;
+    return problem == nullptr;
 }
 
 void binding_close(struct binding *binding)
@@ -257,7 +259,7 @@ void *binding_find(enum binding_kind kind, const struct host *host,
             covers(binding, address))
             return binding->owner;
     }
-    return NULL;
+    return nullptr;
 }
 
 void *binding_find_path(const char *path)
@@ -265,8 +267,8 @@ void *binding_find_path(const char *path)
     const struct binding *binding;
     TAILQ_FOREACH(binding, &the_world->bindings, link)
     {
-        if (binding->path != NULL && strcmp(binding->path, path) == 0)
+        if (binding->path != nullptr && strcmp(binding->path, path) == 0)
             return binding->owner;
     }
-    return NULL;
+    return nullptr;
 }

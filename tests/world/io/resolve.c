@@ -35,7 +35,7 @@ struct net_resolve *net_resolve_directly(struct net_loop *loop, const char *host
 
 void net_resolve_cancel(struct net_resolve *resolve)
 {
-    if (resolve != NULL)
+    if (resolve != nullptr)
         net_timer_free(resolve->timer);
     free(resolve);
 }

@@ -60,7 +60,7 @@ static void run_successor(void)
     sem_wait(&upgrade.old_turn);
     upgrade.is_new_turn = false;
     upgrade.new_loop = the_world->starting;
-    the_world->starting = NULL;
+    the_world->starting = nullptr;
 }
 
 static void *run_thread(void *context)
@@ -70,7 +70,7 @@ static void *run_thread(void *context)
     owner->start_successor(owner->context);
     upgrade.has_started = true;
     sem_post(&upgrade.old_turn);
-    return NULL;
+    return nullptr;
 }
 
 // Descriptors of the world's sockets are no open files, and pass as they are.
@@ -101,7 +101,7 @@ bool net_successor_start(struct net_successor *successor, int store_lock, int ac
     STAILQ_INIT(&upgrade.to_new);
     sem_init(&upgrade.old_turn, 0, 0);
     sem_init(&upgrade.new_turn, 0, 0);
-    int error = pthread_create(&upgrade.thread, NULL, run_thread, &upgrade.old_loop->owner);
+    int error = pthread_create(&upgrade.thread, nullptr, run_thread, &upgrade.old_loop->owner);
     assert(error == 0);
     *successor = (struct net_successor){.pid = 2, .socket = -1, .errors = -1};
     run_successor();
@@ -111,7 +111,7 @@ bool net_successor_start(struct net_successor *successor, int store_lock, int ac
 static bool take_message(struct message_queue *queue, struct net_message *message)
 {
     struct queued_message *first = STAILQ_FIRST(queue);
-    if (first == NULL)
+    if (first == nullptr)
         return false;
     STAILQ_REMOVE_HEAD(queue, link);
     *message = first->message;
@@ -132,7 +132,7 @@ void net_successor_end(struct net_successor *successor, struct buffer *errors)
     successor->pid = 0;
     upgrade.is_ended = true;
     run_successor();
-    pthread_join(upgrade.thread, NULL);
+    pthread_join(upgrade.thread, nullptr);
     while (take_message(&upgrade.to_old, &message) || take_message(&upgrade.to_new, &message)) {
         for (size_t i = 0; i < message.files_count; i++)
             close(message.files[i]);
@@ -226,7 +226,7 @@ static void spoil_facts(struct buffer *state)
 
 static void hide_records(struct buffer *state, const char *name)
 {
-    for (char *at; (at = memmem(state->data, state->size, name, strlen(name))) != NULL;)
+    for (char *at; (at = memmem(state->data, state->size, name, strlen(name))) != nullptr;)
         *at = '_';
 }
 

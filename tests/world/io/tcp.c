@@ -17,13 +17,13 @@
 struct segment {
     STAILQ_ENTRY(segment) link;
     int64_t arrival_ms;
-    const char *end; // its reason; NULL for bytes
+    const char *end; // its reason; nullptr for bytes
     size_t size;
     uint8_t data[];
 };
 
 struct socket {
-    struct socket *peer; // NULL after its end
+    struct socket *peer; // nullptr after its end
     struct route route;
     STAILQ_HEAD(, segment) incoming;
     size_t unread_bytes;
@@ -76,9 +76,9 @@ static void alert(struct socket *socket, int64_t ms)
 
 static void send_segment(struct socket *from, const void *data, size_t size, const char *end)
 {
-    if (from->peer == NULL)
+    if (from->peer == nullptr)
         return;
-    struct segment *segment = memory_resize(NULL, 1, sizeof(*segment) + size);
+    struct segment *segment = memory_resize(nullptr, 1, sizeof(*segment) + size);
     segment->arrival_ms = the_world->elapsed_ms + from->route.delay_ms;
     segment->end = end;
     segment->size = size;
@@ -92,10 +92,10 @@ static void send_segment(struct socket *from, const void *data, size_t size, con
 static struct segment *take_segment(struct socket *socket)
 {
     struct segment *segment = STAILQ_FIRST(&socket->incoming);
-    if (segment == NULL)
-        return NULL;
+    if (segment == nullptr)
+        return nullptr;
     STAILQ_REMOVE_HEAD(&socket->incoming, link);
-    if (socket->unread_bytes > KERNEL_BYTES && socket->peer != NULL)
+    if (socket->unread_bytes > KERNEL_BYTES && socket->peer != nullptr)
         alert(socket->peer, 0);
     socket->unread_bytes -= segment->size;
     return segment;
@@ -119,15 +119,15 @@ static void use_socket(struct net_connection *connection, struct socket *socket)
 static void leave_socket(struct net_connection *connection, const char *peer_reason)
 {
     struct socket *socket = connection->socket;
-    connection->socket = NULL;
+    connection->socket = nullptr;
     LIST_REMOVE(connection, user_link);
     if (!LIST_EMPTY(&socket->users))
         return;
     while (!STAILQ_EMPTY(&socket->incoming))
         free(take_segment(socket));
-    send_segment(socket, NULL, 0, peer_reason);
-    if (socket->peer != NULL)
-        socket->peer->peer = NULL;
+    send_segment(socket, nullptr, 0, peer_reason);
+    if (socket->peer != nullptr)
+        socket->peer->peer = nullptr;
     free(socket);
 }
 
@@ -137,7 +137,7 @@ static void end(struct net_connection *connection, const char *reason, bool is_r
         return;
     connection->state = ENDED;
     connection->reason = reason;
-    if (connection->socket != NULL)
+    if (connection->socket != nullptr)
         leave_socket(connection, is_reset ? "connection reset by peer" : "closed by the peer");
     timer_start_in(connection->timer, 0);
 }
@@ -150,11 +150,11 @@ static void release_listener(struct net_listener *listener)
 
 static void report_end(struct net_connection *connection)
 {
-    if (connection->listener != NULL) {
+    if (connection->listener != nullptr) {
         connection->listener->connections--;
         release_listener(connection->listener);
     }
-    if (connection->events != NULL)
+    if (connection->events != nullptr)
         connection->events->closed(connection->context, connection, connection->reason);
     TAILQ_REMOVE(&connections, connection, link);
     net_timer_free(connection->timer);
@@ -186,7 +186,7 @@ static void deliver(struct net_connection *connection, const struct segment *seg
     *batch = (struct batch){.is_open = true};
     connection->events->received(connection->context, connection, segment->data, segment->size);
     batch->is_open = false;
-    if (batch->ended != NULL)
+    if (batch->ended != nullptr)
         (void)batch->ended(batch->context);
 }
 
@@ -194,14 +194,14 @@ static void receive(struct net_connection *connection)
 {
     while (connection->state == OPEN && !connection->is_paused && !connection->loop->is_dead) {
         const struct segment *next = STAILQ_FIRST(&connection->socket->incoming);
-        if (next == NULL)
+        if (next == nullptr)
             return;
         if (next->arrival_ms > the_world->elapsed_ms) {
             timer_hasten(connection->timer, next->arrival_ms - the_world->elapsed_ms);
             return;
         }
         struct segment *segment = take_segment(connection->socket);
-        if (segment->end != NULL)
+        if (segment->end != nullptr)
             end(connection, segment->end, false);
         else
             deliver(connection, segment);
@@ -231,7 +231,7 @@ static void serve(struct net_connection *connection)
     if (connection->is_behind && net_connection_queued(connection) == 0) {
         connection->is_behind = false;
         connection->unreported = 0;
-        if (connection->events->drained != NULL)
+        if (connection->events->drained != nullptr)
             connection->events->drained(connection->context, connection);
     }
     receive(connection);
@@ -243,7 +243,7 @@ static void accept_arrived(struct net_connection *connection)
     size_t max = listener->options.connections_max;
     bool is_starved =
         !listener->is_closed && connection->loop->lacks_descriptors && listener->options.is_patient;
-    if (is_starved && listener->options.starved != NULL)
+    if (is_starved && listener->options.starved != nullptr)
         listener->options.starved(listener->options.context, connection);
     if (listener->is_closed || is_starved || (max > 0 && listener->connections > max)) {
         listener->refused++;
@@ -282,7 +282,7 @@ static void report_connected(struct net_connection *connection)
 {
     connection->state = OPEN;
     connection->give_up_ms = 0;
-    if (connection->events->connected != NULL)
+    if (connection->events->connected != nullptr)
         connection->events->connected(connection->context, connection);
 }
 
@@ -304,7 +304,7 @@ static struct net_connection *find_opposite(const struct net_connection *connect
             net_address_equal(&other->peer, &route->source))
             return other;
     }
-    return NULL;
+    return nullptr;
 }
 
 // Runs when the answer to a SYN is due. That SYN has reached the other router one delay earlier.
@@ -319,19 +319,19 @@ static void dial(struct net_connection *connection)
     }
     struct net_address inside = connection->peer;
     bool resets = habit_traits(route.to->router.habit)->resets;
-    if (resets && arrived != NULL && arrived->dialed_ms > the_world->elapsed_ms - route.delay_ms)
-        arrived = NULL;
-    if (arrived == NULL && !router_admits(&route, &inside.port)) {
+    if (resets && arrived != nullptr && arrived->dialed_ms > the_world->elapsed_ms - route.delay_ms)
+        arrived = nullptr;
+    if (arrived == nullptr && !router_admits(&route, &inside.port)) {
         if (resets)
             end(connection, "connection refused", false);
         else
             wait_for_route(connection, DIAL_AGAIN_MS);
         return;
     }
-    struct net_listener *listener = connection->path != NULL
+    struct net_listener *listener = connection->path != nullptr
                                         ? binding_find_path(connection->path)
                                         : binding_find(BINDING_STREAM, route.to, &inside);
-    if (listener == NULL && arrived == NULL) {
+    if (listener == nullptr && arrived == nullptr) {
         end(connection, "connection refused", false);
         return;
     }
@@ -340,7 +340,7 @@ static void dial(struct net_connection *connection)
     other->peer = own;
     if (route.source.port == 0 && !route.source.is_unix)
         route.source.port = host_select_port(route.from);
-    if (arrived != NULL) {
+    if (arrived != nullptr) {
         use_socket(arrived, other);
         arrived->state = MET;
     } else {
@@ -404,7 +404,7 @@ struct net_connection *net_dial(struct net_loop *loop, const struct net_connect_
         return connection;
     }
     const struct route route = route_to(loop->host, &connection->peer);
-    if (options->from != NULL)
+    if (options->from != nullptr)
         connection->own_port = router_source_port(&route, net_listener_port(options->from));
     timer_start_in(connection->timer, 2 * route.delay_ms);
     return connection;
@@ -424,12 +424,12 @@ struct net_listener *net_listener_open(struct net_loop *loop,
     if (binding_open(&listener->binding, options->address, error))
         return listener;
     free(listener);
-    return NULL;
+    return nullptr;
 }
 
 void net_listener_close(struct net_listener *listener)
 {
-    if (listener == NULL)
+    if (listener == nullptr)
         return;
     binding_close(&listener->binding);
     listener->is_closed = true;
@@ -462,13 +462,13 @@ struct net_connection *net_listener_adopt(struct net_listener *listener, int des
     struct net_connection *other;
     TAILQ_FOREACH(other, &connections, link)
     {
-        if (other->socket == NULL || other->socket->descriptor != descriptor)
+        if (other->socket == nullptr || other->socket->descriptor != descriptor)
             continue;
         struct net_connection *connection = join(listener, other->socket, peer);
         connection->state = OPEN;
         return connection;
     }
-    return NULL;
+    return nullptr;
 }
 
 const struct net_listener *net_connection_listener(const struct net_connection *connection)
@@ -485,7 +485,7 @@ int net_connection_descriptor(struct net_connection *connection)
 void net_connection_begin(struct net_connection *connection,
                           const struct net_connection_events *events, void *context)
 {
-    assert(connection->state == OPEN && connection->events == NULL);
+    assert(connection->state == OPEN && connection->events == nullptr);
     net_connection_hand_over(connection, events, context);
     timer_hasten(connection->timer, 0);
 }
@@ -532,14 +532,14 @@ void net_writers_end(struct net_loop *loop)
 
 size_t net_connection_write(struct net_connection *connection, const void *data, size_t size)
 {
-    assert(connection->state != DIALING && connection->events != NULL);
+    assert(connection->state != DIALING && connection->events != nullptr);
     if (connection->state != OPEN || connection->loop->is_dead)
         return 0;
-    bool is_deferred = connection->loop->is_deferring && connection->listener != NULL &&
+    bool is_deferred = connection->loop->is_deferring && connection->listener != nullptr &&
                        connection->listener->options.is_patient && size <= NET_WRITERS_SIZE_MAX &&
                        net_connection_queued(connection) == 0;
     if (size > 0)
-        send_segment(connection->socket, data, size, NULL);
+        send_segment(connection->socket, data, size, nullptr);
     size_t queued = net_connection_queued(connection);
     if (queued > connection->send_bytes_max) {
         end(connection, "peer does not read, send queue full", true);
@@ -556,9 +556,10 @@ size_t net_connection_write(struct net_connection *connection, const void *data,
 
 size_t net_connection_queued(const struct net_connection *connection)
 {
-    const struct socket *peer = connection->socket == NULL ? NULL : connection->socket->peer;
-    return peer == NULL || peer->unread_bytes <= KERNEL_BYTES ? 0
-                                                              : peer->unread_bytes - KERNEL_BYTES;
+    const struct socket *peer = connection->socket == nullptr ? nullptr : connection->socket->peer;
+    return peer == nullptr || peer->unread_bytes <= KERNEL_BYTES
+               ? 0
+               : peer->unread_bytes - KERNEL_BYTES;
 }
 
 bool net_connection_is_ending(const struct net_connection *connection)

@@ -30,7 +30,7 @@ static void on_arrival(void *context, struct now)
     struct flying_datagram *datagram = STAILQ_FIRST(&udp->incoming);
     STAILQ_REMOVE_HEAD(&udp->incoming, link);
     const struct flying_datagram *next = STAILQ_FIRST(&udp->incoming);
-    if (next != NULL)
+    if (next != nullptr)
         timer_start_in(udp->timer, next->arrival_ms - the_world->elapsed_ms);
     udp->stats.received++;
     udp->received(udp->context, &datagram->from, datagram->data, datagram->size);
@@ -42,14 +42,14 @@ struct net_udp *net_udp_open(struct net_loop *loop, const char *address, net_udp
 {
     if (net_proxy_is_set(loop)) {
         error_set(error, "cannot receive datagrams on %s: they would go around the proxy", address);
-        return NULL;
+        return nullptr;
     }
     struct net_udp *udp = memory_new(1, sizeof(*udp));
     udp->binding = (struct binding){
         .kind = BINDING_DATAGRAM, .loop = loop, .is_ipv6_only = true, .owner = udp};
     if (!binding_open(&udp->binding, address, error)) {
         free(udp);
-        return NULL;
+        return nullptr;
     }
     udp->timer = net_timer_new(loop, on_arrival, udp);
     udp->received = received;
@@ -60,10 +60,10 @@ struct net_udp *net_udp_open(struct net_loop *loop, const char *address, net_udp
 
 void net_udp_close(struct net_udp *udp)
 {
-    if (udp == NULL)
+    if (udp == nullptr)
         return;
     struct flying_datagram *datagram;
-    while ((datagram = STAILQ_FIRST(&udp->incoming)) != NULL) {
+    while ((datagram = STAILQ_FIRST(&udp->incoming)) != nullptr) {
         STAILQ_REMOVE_HEAD(&udp->incoming, link);
         free(datagram);
     }
@@ -82,9 +82,9 @@ void net_udp_send(struct net_udp *udp, const struct net_address *to, const void 
     if (loop->is_dead || !route_is_open(&route) || !router_receive(&route, &inside.port))
         return;
     struct net_udp *receiver = binding_find(BINDING_DATAGRAM, route.to, &inside);
-    if (receiver == NULL)
+    if (receiver == nullptr)
         return;
-    struct flying_datagram *datagram = memory_resize(NULL, 1, sizeof(*datagram) + size);
+    struct flying_datagram *datagram = memory_resize(nullptr, 1, sizeof(*datagram) + size);
     datagram->arrival_ms = the_world->elapsed_ms + route.delay_ms;
     datagram->from = route.source;
     datagram->size = size;

@@ -27,7 +27,7 @@ static void write_own_address(struct router *router)
 
 static unsigned read_own_address(const struct router *router)
 {
-    return (unsigned)strtoul(router->own_address, NULL, 10);
+    return (unsigned)strtoul(router->own_address, nullptr, 10);
 }
 
 bool router_has_route(struct error *)

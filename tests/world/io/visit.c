@@ -13,10 +13,10 @@ struct visit {
     struct http_request request;  // its texts are in `texts`
     struct buffer texts;
     struct net_address address;
-    struct host *source; // NULL: the proxy is down
+    struct host *source; // nullptr: the proxy is down
     struct route route;
     bool is_name_known, is_connected;
-    struct served_request *served; // NULL unless a server has it
+    struct served_request *served; // nullptr unless a server has it
     struct visit_answer answer;
 };
 
@@ -33,8 +33,8 @@ static void make_room(struct visit *visit, const struct visit_options *options)
 {
     size_t size = 3 * HTTP_URL_SIZE + IP_TEXT_SIZE + options->body_size;
     for (size_t i = 0; i < HTTP_FIELDS_COUNT; i++)
-        size += options->fields[i] == NULL ? 1 : strlen(options->fields[i]) + 1;
-    visit->texts = buffer_init_fixed(memory_resize(NULL, size, 1), size);
+        size += options->fields[i] == nullptr ? 1 : strlen(options->fields[i]) + 1;
+    visit->texts = buffer_init_fixed(memory_resize(nullptr, size, 1), size);
 }
 
 // The URL is normal: it has a scheme and a path.
@@ -53,17 +53,17 @@ static void read_url(struct visit *visit, const char *url)
     size_t size = strcspn(name, has_brackets ? "]" : ":/");
     const char *port = name + size + has_brackets;
     visit->is_name_known =
-        visit->source != NULL &&
+        visit->source != nullptr &&
         network_resolve(visit->source, keep(visit, name, size), &visit->address.ip);
     visit->address.port = request->is_secure ? 443 : 80;
     if (*port == ':')
-        visit->address.port = (uint16_t)strtoul(port + 1, NULL, 10);
+        visit->address.port = (uint16_t)strtoul(port + 1, nullptr, 10);
 }
 
 static void finish(struct visit *visit)
 {
     visit->answer.has_arrived = true;
-    if (visit->options.answered != NULL)
+    if (visit->options.answered != nullptr)
         visit->options.answered(visit->options.context, visit);
 }
 
@@ -76,7 +76,7 @@ static void fail_with(struct visit *visit, enum http_result result)
 static void reach_server(struct visit *visit)
 {
     struct http_server *server = binding_find(BINDING_HTTP, visit->route.to, &visit->address);
-    if (server == NULL) {
+    if (server == nullptr) {
         fail_with(visit, HTTP_REFUSED);
     } else if (http_server_is_secure(server) && !visit->request.is_secure) {
         fail_with(visit, HTTP_BROKEN);
@@ -91,7 +91,7 @@ static void reach_server(struct visit *visit)
 static void on_arrival(void *context, struct now)
 {
     struct visit *visit = context;
-    if (visit->source == NULL)
+    if (visit->source == nullptr)
         fail_with(visit, HTTP_PROXY_FAILED);
     else if (!visit->is_name_known)
         fail_with(visit, HTTP_NAME_UNKNOWN);
@@ -108,7 +108,7 @@ struct visit *visit_begin(struct net_loop *loop, const struct visit_options *opt
     struct http_url url;
     char ip[IP_TEXT_SIZE];
     if (!http_url_parse(options->url, 0, &url))
-        return NULL;
+        return nullptr;
     struct visit *visit = memory_new(1, sizeof(*visit));
     struct http_request *request = &visit->request;
     visit->loop = loop;
@@ -116,12 +116,12 @@ struct visit *visit_begin(struct net_loop *loop, const struct visit_options *opt
         (struct visit_options){.answered = options->answered, .context = options->context};
     make_room(visit, options);
     for (size_t i = 0; i < HTTP_FIELDS_COUNT; i++) {
-        const char *field = options->fields[i] == NULL ? "" : options->fields[i];
+        const char *field = options->fields[i] == nullptr ? "" : options->fields[i];
         request->fields[i] = keep(visit, field, strlen(field));
     }
     visit->source = options->uses_proxy ? network_reach_proxy(loop) : loop->host;
     read_url(visit, url.url);
-    if (visit->source != NULL)
+    if (visit->source != nullptr)
         visit->route = route_to(visit->source, &visit->address);
     ip_to_text(&visit->route.source.ip, ip);
     request->method = options->method;
@@ -141,13 +141,13 @@ void visit_reply(struct visit *visit, const struct http_reply *reply)
 {
     struct visit_answer *answer = &visit->answer;
     answer->reply = *reply;
-    answer->reply.text = NULL;
-    answer->reply.body = NULL;
+    answer->reply.text = nullptr;
+    answer->reply.body = nullptr;
     answer->is_streaming = reply->is_stream;
     timer_start_in(visit->timer, visit->route.delay_ms);
     if (reply->is_stream)
         return;
-    visit->served = NULL;
+    visit->served = nullptr;
     if (reply->has_etag)
         memcpy(answer->etag, reply->body->etag, HTTP_ETAG_SIZE);
     if (visit->request.method != HTTP_HEAD)
@@ -161,7 +161,7 @@ void visit_stream(struct visit *visit, const struct http_message *message)
 
 void visit_hang_up(struct visit *visit)
 {
-    visit->served = NULL;
+    visit->served = nullptr;
     if (!visit->answer.is_streaming) {
         visit->answer.result = HTTP_BROKEN;
         timer_start_in(visit->timer, visit->route.delay_ms);
@@ -181,9 +181,9 @@ struct visit_answer *visit_answer(struct visit *visit)
 
 void visit_free(struct visit *visit)
 {
-    if (visit == NULL)
+    if (visit == nullptr)
         return;
-    if (visit->served != NULL)
+    if (visit->served != nullptr)
         served_request_abandon(visit->served);
     net_timer_free(visit->timer);
     buffer_clear(&visit->answer.body);

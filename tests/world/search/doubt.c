@@ -45,7 +45,7 @@ static void update_allowed(struct site_sources *own, const struct stage *stage,
     } else if (!doubt->is_waiting &&
                (!spell_has_lasted(&own->coins[COIN_OWN].is_current, DELAY_DAEMON_SILENT) ||
                 levels_above(level_of(daemon), doubt->level) <= 0 ||
-                stage_has_found(stage, NULL, stage_tip(daemon)))) {
+                stage_has_found(stage, nullptr, stage_tip(daemon)))) {
         doubt->unproven_ms = stage_now(stage);
     } else {
         int64_t outage_ms = OUTAGE_SPACINGS * SECOND * shoal_pool(site->node)->chain->spacing;

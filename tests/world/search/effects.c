@@ -14,7 +14,7 @@ struct subject {
     const struct stage *stage;
     const struct plan_event *event;
     const struct site *site;
-    const struct device *device; // NULL unless `part` is one
+    const struct device *device; // nullptr unless `part` is one
     struct json_value status;    // of the site
     bool has_begun;
 };
@@ -31,7 +31,7 @@ static int64_t is_off(const struct subject *subject)
 
 static int64_t last_restore(const struct subject *subject)
 {
-    return subject->site->restored.after != NULL ? subject->site->restored.at_ms : 0;
+    return subject->site->restored.after != nullptr ? subject->site->restored.at_ms : 0;
 }
 
 // events.c has asked the node for its pool.
@@ -54,7 +54,7 @@ static int64_t count_replaced_blocks(const struct subject *subject)
     const struct chain *chain = coin_daemon_chain(subject->stage->networks[subject->event->part]);
     int64_t count = 0;
     size_t cursor = 0;
-    for (const struct block_entry *block; (block = chain_next(chain, &cursor)) != NULL;)
+    for (const struct block_entry *block; (block = chain_next(chain, &cursor)) != nullptr;)
         count += block->was_connected && !block->is_active;
     return count;
 }
@@ -114,7 +114,7 @@ static int64_t count_tricks(const struct subject *subject)
 static int64_t has_guest(const struct subject *subject)
 {
     for (size_t i = 0; i < STAGE_PLACES; i++) {
-        if (subject->site->guests[i] != NULL && rig_has_job(subject->site->guests[i]))
+        if (subject->site->guests[i] != nullptr && rig_has_job(subject->site->guests[i]))
             return true;
     }
     return false;
@@ -161,14 +161,14 @@ static int64_t knows_new_address(const struct subject *subject)
 
 static int64_t doubts_clock(const struct subject *subject)
 {
-    return judge_has_alert(subject->status, NULL, "clock") ||
-           judge_has_alert(subject->status, NULL, "old_tips");
+    return judge_has_alert(subject->status, nullptr, "clock") ||
+           judge_has_alert(subject->status, nullptr, "old_tips");
 }
 
 static int64_t doubts_activation(const struct subject *subject)
 {
-    return judge_has_alert(subject->status, NULL, "daemon_disagrees") ||
-           judge_has_alert(subject->status, NULL, "coin_upgrade");
+    return judge_has_alert(subject->status, nullptr, "daemon_disagrees") ||
+           judge_has_alert(subject->status, nullptr, "coin_upgrade");
 }
 
 static int64_t doubts_line(const struct subject *subject)
@@ -196,7 +196,7 @@ static int64_t outweighs_others(const struct subject *subject)
 static int64_t waits_for_flush(const struct subject *subject)
 {
     const struct long_sync *sync = subject->stage->sync;
-    return subject->has_begun && sync != NULL && long_sync_is_silent(sync) &&
+    return subject->has_begun && sync != nullptr && long_sync_is_silent(sync) &&
            coin_daemon_queued(subject->site->daemons[subject->event->part]) > 0;
 }
 
@@ -208,7 +208,7 @@ static int64_t has_slow_commit(const struct subject *subject)
 // pruning.c has asked the nodes for the link.
 static int64_t has_pruned(const struct subject *subject)
 {
-    return subject->stage->outdated_site != NULL;
+    return subject->stage->outdated_site != nullptr;
 }
 
 // A sign is a function, an alert of the site's node, or the number of such lines in its log.
@@ -275,9 +275,9 @@ static int64_t read_sign(const struct judge *judge, size_t slot)
         if (stage->devices[i].site == subject.site && stage->devices[i].part == event->part)
             subject.device = &stage->devices[i];
     }
-    if (signs[event->kind].alert != NULL)
-        return judge_has_alert(subject.status, NULL, signs[event->kind].alert);
-    if (signs[event->kind].line != NULL)
+    if (signs[event->kind].alert != nullptr)
+        return judge_has_alert(subject.status, nullptr, signs[event->kind].alert);
+    if (signs[event->kind].line != nullptr)
         return count_logged(subject.site, signs[event->kind].line);
     return signs[event->kind].read(&subject);
 }

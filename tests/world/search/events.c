@@ -53,7 +53,7 @@ static void note_end_of_process(struct stage *stage, struct site *site)
 {
     const struct plan_event *full = stage_find_event(stage, DISK_IS_FULL, site->number, 0);
     site->is_drained = false;
-    if (full == NULL)
+    if (full == nullptr)
         return;
     site->has_lost_marks |= site->moved_ms > stage->plan->age_ms + full->at_ms;
     forget(stage, site, stage->plan->age_ms + full->at_ms - DELAY_SAVE);
@@ -92,11 +92,11 @@ static void end_node(struct stage *stage, struct site *site, const struct plan_e
 
 static void start_node(struct stage *stage, struct site *site, const struct plan_event *)
 {
-    if (stage_find_event(stage, NODE_IS_OFF, site->number, 0) != NULL)
+    if (stage_find_event(stage, NODE_IS_OFF, site->number, 0) != nullptr)
         return;
     shoal_start(site->node);
     site->started_ms = stage_now(stage);
-    if (site->restored.path != NULL && site->restored.after == NULL)
+    if (site->restored.path != nullptr && site->restored.after == nullptr)
         site->restored.after = holdings_read(stage, site, site->restored.at_ms);
 }
 
@@ -144,7 +144,7 @@ static void set_split(struct stage *stage, struct site *site, const struct plan_
 static bool may_refuse(const struct stage *stage, const struct site *site)
 {
     return shoal_is_upgrading(site->node) ||
-           stage_find_event(stage, DISK_IS_FULL, site->number, 0) != NULL;
+           stage_find_event(stage, DISK_IS_FULL, site->number, 0) != nullptr;
 }
 
 static void note_refusal(struct site *site, bool is_excused, const char *answer)
@@ -185,7 +185,7 @@ static void assert_is_kept(const struct stage *stage, const char *name, const st
 
 static void restore(struct stage *stage, struct site *site, const struct plan_event *event)
 {
-    if (site->backup.path == NULL)
+    if (site->backup.path == nullptr)
         return;
     end_node(stage, site, event);
     struct stat store, audit, kept_audit;
@@ -233,7 +233,7 @@ static const char *request_for(struct world *world, const struct pool *pool)
     pool_write_text(pool, &text);
     write_u8(&text, 0);
     const char *lines = "";
-    for (char *rest = (char *)text.data; rest != NULL;) {
+    for (char *rest = (char *)text.data; rest != nullptr;) {
         const char *line = strsep(&rest, "\n");
         if (line[0] != '#')
             lines = world_text(world, "%s%s\\n", lines, line);
@@ -343,7 +343,7 @@ static void fail_daemon(struct stage *stage, struct site *site, const struct pla
     if (event->way == FAILURE_LEAVES_RULES)
         leave_rules(stage, daemon, lasts(stage, event));
     else if (event->way != FAILURE_STOPS)
-        coin_daemon_break(daemon, lasts(stage, event) ? faults[event->way] : FAULT_OFF, NULL);
+        coin_daemon_break(daemon, lasts(stage, event) ? faults[event->way] : FAULT_OFF, nullptr);
     else if (lasts(stage, event))
         coin_daemon_stop(daemon);
     else
@@ -367,7 +367,7 @@ static void slow_disk(struct stage *stage, struct site *site, const struct plan_
 static void stall_daemon(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     coin_daemon_isolate(site->daemons[event->part],
-                        stage_find_stall(stage, site, event->part) != NULL);
+                        stage_find_stall(stage, site, event->part) != nullptr);
 }
 
 // The devices share the node's host. The daemons go on giving templates on their old tips.
@@ -379,7 +379,7 @@ static void cut_line(struct stage *stage, struct site *site, const struct plan_e
     host_add_to_lan(host, world_host(world, world_text(world, "%s-phone", site->name)));
     for (enum coin coin = 0; coin < stage->coins; coin++) {
         host_add_to_lan(host, world_host(world, stage_daemon_name(stage, site->name, coin)));
-        coin_daemon_isolate(site->daemons[coin], stage_find_stall(stage, site, coin) != NULL);
+        coin_daemon_isolate(site->daemons[coin], stage_find_stall(stage, site, coin) != nullptr);
     }
     host_set_line_down(host, lasts(stage, event));
 }
@@ -462,7 +462,7 @@ static void take_no_shares(struct stage *stage, struct site *, const struct plan
     settings->fault = way == LOSS_OF_ANSWERS       ? FOREIGN_MUTE
                       : way == LOSS_OF_CONNECTIONS ? FOREIGN_CLOSES
                                                    : FOREIGN_WORKS;
-    settings->dropped_user = way == LOSS_OF_ONE_LOGIN ? rig_user(stage->devices[0].rig) : NULL;
+    settings->dropped_user = way == LOSS_OF_ONE_LOGIN ? rig_user(stage->devices[0].rig) : nullptr;
     settings->lifetime_ms = way == LOSS_OF_OLD_CONNECTIONS ? 12 * SECOND : 0;
     foreign_pool_stop(pool);
     foreign_pool_start(pool);
@@ -478,7 +478,7 @@ static void change_terms(struct stage *stage, struct site *, const struct plan_e
 static void refuse_name(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     foreign_pool_settings(stage->fall_backs[0])->refused_user =
-        lasts(stage, event) ? rig_user(stage_get_device(stage, site, event->part)->rig) : NULL;
+        lasts(stage, event) ? rig_user(stage_get_device(stage, site, event->part)->rig) : nullptr;
 }
 
 static void claim_too_much(struct block_template *block_template)
@@ -494,7 +494,7 @@ static void invent_prev(struct block_template *block_template)
 static void cheat(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     if (!lasts(stage, event))
-        cheat_lend_edited(site->cheat, event->part, NULL);
+        cheat_lend_edited(site->cheat, event->part, nullptr);
     else if (event->way == CHEAT_WITHHOLDS)
         cheat_keep_blocks(site->cheat, event->part);
     else
@@ -505,20 +505,20 @@ static void cheat(struct stage *stage, struct site *site, const struct plan_even
 static void set_release(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     coin_daemon_set_version(site->daemons[COIN_OWN],
-                            lasts(stage, event) ? MAIN_RULES_OLD_VERSION : 0, NULL);
+                            lasts(stage, event) ? MAIN_RULES_OLD_VERSION : 0, nullptr);
 }
 
 static void set_knots(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     coin_daemon_set_program(site->daemons[COIN_OWN],
-                            lasts(stage, event) ? "/Satoshi:29.4.0/Knots:20260508/" : NULL);
+                            lasts(stage, event) ? "/Satoshi:29.4.0/Knots:20260508/" : nullptr);
 }
 
 static void refuse_dogecoin(struct stage *stage, struct site *, const struct plan_event *event)
 {
     foreign_pool_settings(stage->fall_backs[event->part])->refuses_aux = lasts(stage, event);
     if (lasts(stage, event))
-        foreign_pool_hang_up(stage->fall_backs[event->part], NULL, 0);
+        foreign_pool_hang_up(stage->fall_backs[event->part], nullptr, 0);
 }
 
 // Its share is solo and no block, so that no coinbase pays it.
@@ -552,7 +552,7 @@ static void send_stray(struct stage *stage, struct site *site, const struct plan
 {
     const struct rig_options options = {
         .name = "stray", .host = site->name, .omits_aux_address = true};
-    if (site->stray == NULL)
+    if (site->stray == nullptr)
         site->stray = rig_new(site->node, &options);
     if (!rig_is_connected(site->stray) && stage_now(stage) % MINUTE < STAGE_STEP_MS)
         rig_dial(site->stray);
@@ -562,7 +562,7 @@ static void send_stray(struct stage *stage, struct site *site, const struct plan
 static void send_guests(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     for (size_t i = 0; i < STAGE_PLACES; i++) {
-        if (site->guests[i] == NULL) {
+        if (site->guests[i] == nullptr) {
             const char *name = world_text(stage->world, "guest%zu", i);
             const struct rig_options options = {
                 .name = name, .host = name, .port = stage_outside_port(stage, site)};
@@ -834,7 +834,7 @@ const struct event_type *event_type(enum plan_event_kind kind)
 unsigned event_ways(enum plan_event_kind kind)
 {
     unsigned count = 1;
-    while (count < EVENT_WAYS_MAX && types[kind].ways[count] != NULL)
+    while (count < EVENT_WAYS_MAX && types[kind].ways[count] != nullptr)
         count++;
     return count - types[kind].derives_last_way;
 }
@@ -881,7 +881,7 @@ static void act(struct stage *stage, const struct plan_event *event, event_actio
     struct site *site = stage->sites;
     while (site->number != event->site)
         site++;
-    if (action != NULL)
+    if (action != nullptr)
         action(stage, site, event);
 }
 

@@ -47,7 +47,7 @@ struct event_type {
     bool is_shared;  // its subject belongs to no site
     enum event_part part;
     int64_t lasts_max_ms;
-    event_action *begin, *each_step, *end; // each may be NULL
+    event_action *begin, *each_step, *end; // each may be nullptr
     const char *ways[EVENT_WAYS_MAX];      // description of each variant
     bool derives_last_way;                 // it is not drawn, but replaces some of the one before
 };

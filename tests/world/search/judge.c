@@ -156,9 +156,9 @@ void judge_look(struct judge *judge)
     judge->are_statuses_new = ++judge->looks % (DELAY_LOOK / STAGE_STEP_MS) == 0;
     for (const struct site *site = stage->sites; site < stage->sites + stage->sites_count; site++) {
         if (!shoal_is_running(site->node) &&
-            stage_find_event(stage, NODE_IS_OFF, site->number, 0) == NULL)
+            stage_find_event(stage, NODE_IS_OFF, site->number, 0) == nullptr)
             judge_fail(judge, "node ends", "node %s has ended by itself", site->name);
-        if (site->refusal != NULL)
+        if (site->refusal != nullptr)
             judge_fail(judge, "refused request", "node %s answers its owner: %s", site->name,
                        site->refusal);
     }
@@ -178,7 +178,7 @@ void judge_conclude(struct judge *judge)
 {
     update_sources(judge);
     for (size_t i = 0; i < RULES_COUNT && judge_holds(judge->verdict); i++) {
-        if (rules[i]->conclude != NULL)
+        if (rules[i]->conclude != nullptr)
             rules[i]->conclude(judge, judge->memories[i]);
     }
 }
@@ -210,8 +210,8 @@ bool judge_has_alert(struct json_value status, const char *severity, const char 
 {
     for (struct json_value alert = json_first(json_get(status, "alerts")); json_exists(alert);
          alert = json_next(alert)) {
-        if ((severity == NULL || json_text_equals(json_get(alert, "severity"), severity)) &&
-            (code == NULL || json_text_equals(json_get(alert, "code"), code)))
+        if ((severity == nullptr || json_text_equals(json_get(alert, "severity"), severity)) &&
+            (code == nullptr || json_text_equals(json_get(alert, "code"), code)))
             return true;
     }
     return false;
@@ -220,7 +220,7 @@ bool judge_has_alert(struct json_value status, const char *severity, const char 
 bool judge_mentions(struct json_value document, const char *id)
 {
     struct text_span text = json_raw(document);
-    return memmem(text.at, text.size, id, strlen(id)) != NULL;
+    return memmem(text.at, text.size, id, strlen(id)) != nullptr;
 }
 
 // fall-back.md, "When miners switch": each further failure doubles `upstream-back`.

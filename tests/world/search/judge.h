@@ -50,7 +50,7 @@ struct judge {
 struct judge_rule {
     size_t memory_size; // size of the rule's private state, which starts zeroed
     void (*look)(struct judge *judge, void *memory);
-    void (*conclude)(struct judge *judge, void *memory); // may be NULL
+    void (*conclude)(struct judge *judge, void *memory); // may be nullptr
 };
 
 extern const struct judge_rule rule_needs, rule_work, rule_blocks, rule_problems, rule_figures,
@@ -78,7 +78,7 @@ __attribute__((format(printf, 3, 4))) void judge_fail(struct judge *judge, const
                                                       const char *format, ...);
 // A member of the banner in the node's last status, such as "text"; "" if there is no banner.
 const char *judge_banner(const struct judge *judge, const struct site *site, const char *member);
-// NULL stands for any severity or code.
+// nullptr stands for any severity or code.
 bool judge_has_alert(struct json_value status, const char *severity, const char *code);
 // True if the id occurs anywhere in the document.
 bool judge_mentions(struct json_value document, const char *id);

@@ -20,32 +20,34 @@ struct wishes {
 };
 
 static const struct option options[] = {
-    {"seed", OPTION_COUNT, offsetof(struct wishes, seed), 1, UINT32_MAX, "1", NULL, "N",
+    {"seed", OPTION_COUNT, offsetof(struct wishes, seed), 1, UINT32_MAX, "1", nullptr, "N",
      "Print the story of this seed, and run it."},
-    {"last-seed", OPTION_COUNT, offsetof(struct wishes, last_seed), 0, UINT32_MAX, "0", NULL, "N",
-     "Run all seeds up to this one, and print a line for each."},
+    {"last-seed", OPTION_COUNT, offsetof(struct wishes, last_seed), 0, UINT32_MAX, "0", nullptr,
+     "N", "Run all seeds up to this one, and print a line for each."},
     {"fast-blocks", OPTION_CHOICE, offsetof(struct wishes, activation), 0, 0, "never",
-     "never|during|before|dropped", NULL,
+     "never|during|before|dropped", nullptr,
      "Stories on Bitcoin Cash, whose blocks become fast in them or before them, or stay slow."},
     {"devices", OPTION_CHOICE, offsetof(struct wishes, devices), 0, 0, "plain",
-     "plain|real|failing", NULL,
+     "plain|real|failing", nullptr,
      "Real devices have needs, and mine in a growing pool on Bitcoin. A failing one is switched "
      "off around an outage of its node."},
-    {"rest", OPTION_FLAG, offsetof(struct wishes, has_rest), 0, 0, NULL, NULL, NULL,
+    {"rest", OPTION_FLAG, offsetof(struct wishes, has_rest), 0, 0, nullptr, nullptr, nullptr,
      "Stories in a public pool, which drops the shares of a node until that rests."},
-    {"main-rules", OPTION_FLAG, offsetof(struct wishes, has_main_rules), 0, 0, NULL, NULL, NULL,
+    {"main-rules", OPTION_FLAG, offsetof(struct wishes, has_main_rules), 0, 0, nullptr, nullptr,
+     nullptr,
      "Full nodes are judged as on a main network. One stalls for long, one is outdated, and one "
      "may be a Knots that has left Bitcoin. On Litecoin, logins lack a Dogecoin address."},
     {"store", OPTION_CHOICE, offsetof(struct wishes, store), 0, 0, "usual",
-     "usual|outdated|damaged", NULL,
+     "usual|outdated|damaged", nullptr,
      "One node returns with a store that is older than its peers' pruning, or loses a page of it."},
-    {"effects", OPTION_FLAG, offsetof(struct wishes, needs_effects), 0, 0, NULL, NULL, NULL,
+    {"effects", OPTION_FLAG, offsetof(struct wishes, needs_effects), 0, 0, nullptr, nullptr,
+     nullptr,
      "Seeds take the kinds of stories in turn. Fail if a kind of event has no effect in any."},
-    {"jobs", OPTION_COUNT, offsetof(struct wishes, jobs), 0, JOBS_MAX, "0", NULL, "N",
+    {"jobs", OPTION_COUNT, offsetof(struct wishes, jobs), 0, JOBS_MAX, "0", nullptr, "N",
      "Seeds that run at once; 0: one for each core."},
-    {"shrink", OPTION_FLAG, offsetof(struct wishes, shrinks), 0, 0, NULL, NULL, NULL,
+    {"shrink", OPTION_FLAG, offsetof(struct wishes, shrinks), 0, 0, nullptr, nullptr, nullptr,
      "Shorten the story of each seed that fails, and print it."},
-    {"cuts", OPTION_TEXT, offsetof(struct wishes, cuts), 0, 0, "0", NULL, "HEX",
+    {"cuts", OPTION_TEXT, offsetof(struct wishes, cuts), 0, 0, "0", nullptr, "HEX",
      "Run the short story that --shrink has printed."},
 };
 
@@ -112,7 +114,7 @@ static u128 parse_cuts(const char *hex)
 {
     u128 cuts = 0;
     for (; *hex != '\0'; hex++)
-        cuts = cuts << 4 | strtoul((const char[]){*hex, '\0'}, NULL, 16);
+        cuts = cuts << 4 | strtoul((const char[]){*hex, '\0'}, nullptr, 16);
     return cuts;
 }
 

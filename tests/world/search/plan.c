@@ -407,13 +407,13 @@ static void draw_habits(struct seeded *rng, struct plan_device *device)
 {
     static const unsigned masks[] = {32, 64, 256, 512}, silences_s[] = {0, 120, 300};
     struct device_habits *habits = &device->habits;
-    if (device->kind != NULL)
+    if (device->kind != nullptr)
         *habits = device_model_get(device->kind->model)->habits;
-    if (device->kind != NULL && !device->kind->is_closed)
+    if (device->kind != nullptr && !device->kind->is_closed)
         return;
     habits->keeps_counter = chance(rng, 15);
     habits->rolled_s = chance(rng, 40) ? 40 : 0;
-    if (device->kind == NULL)
+    if (device->kind == nullptr)
         return;
     habits->warm_up_s = PICK(rng, silences_s);
     habits->return_s = PICK(rng, silences_s);
@@ -531,7 +531,7 @@ static void draw_firmware(struct seeded *rng, struct plan_device *device)
 {
     const char *const *names = device->kind->firmware;
     unsigned count = 0;
-    while (count < sizeof(device->kind->firmware) / sizeof(*names) && names[count] != NULL)
+    while (count < sizeof(device->kind->firmware) / sizeof(*names) && names[count] != nullptr)
         count++;
     if (count > 0 && chance(rng, 80))
         device->firmware = names[device->protocol == RIG_V1 ? below(rng, count) : 0];

@@ -74,10 +74,10 @@ struct plan_device {
     bool is_present, is_solo, keeps_extranonce;
     bool fails; // at most one device of a plan
     enum rig_protocol protocol;
-    const struct device_kind *kind; // NULL: a plain one, which can use any job
+    const struct device_kind *kind; // nullptr: a plain one, which can use any job
     bool has_vardiff;
     struct device_habits habits;
-    // The model whose firmware connects and changes to a backup pool. NULL: the story dials.
+    // The model whose firmware connects and changes to a backup pool. nullptr: the story dials.
     const char *firmware;
     // Only for kinds with closed firmware.
     size_t coinbase_max; // 0: none

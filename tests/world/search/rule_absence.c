@@ -17,7 +17,7 @@ struct absence_memory {
 static void check_report(struct judge *judge, const struct device *device, struct json_value body)
 {
     bool has_name = judge->stage->plan->sites[device->site->number].has_name;
-    bool is_called_stopped = strstr(text_at(body, "title"), "stopped mining") != NULL;
+    bool is_called_stopped = strstr(text_at(body, "title"), "stopped mining") != nullptr;
     bool is_alarm = strcmp(text_at(body, "event"), "worker_away") == 0;
     bool is_true = !stage_is_off(judge->stage, device) ||
                    device->departure != (is_called_stopped ? DEPARTURE_SENT : DEPARTURE_OWN);

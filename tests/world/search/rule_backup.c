@@ -13,11 +13,11 @@ static bool is_dead_payment(const struct stage *stage, const char *line, size_t 
         return false;
     assert_true(hash_from_display(&id, world_text(stage->world, "%.64s", line + size - 64)));
     const struct block_entry *block = chain_find(coin_daemon_chain(stage->networks[COIN_OWN]), &id);
-    for (size_t i = 0; i < stage->sites_count && block == NULL; i++) {
-        if (chain_find(stage_chain_of(&stage->sites[i], COIN_OWN, 0), &id) != NULL)
+    for (size_t i = 0; i < stage->sites_count && block == nullptr; i++) {
+        if (chain_find(stage_chain_of(&stage->sites[i], COIN_OWN, 0), &id) != nullptr)
             return true;
     }
-    return block != NULL && !block->is_active;
+    return block != nullptr && !block->is_active;
 }
 
 // The trees that this line of the holdings needs. Payments are listed only for known addresses.
@@ -34,7 +34,7 @@ static void compare(struct judge *judge, const struct site *site)
     const struct site_backup *backup = &site->restored;
     for (const char *line = backup->before; *line != '\0'; line = strchr(line, '\n') + 1) {
         size_t size = strcspn(line, "\n");
-        if (memmem(backup->after, strlen(backup->after), line, size + 1) == NULL &&
+        if (memmem(backup->after, strlen(backup->after), line, size + 1) == nullptr &&
             (backup->damaged_trees & trees_of(line)) == 0 &&
             !is_dead_payment(judge->stage, line, size))
             judge_fail(judge, "incomplete backup", "the backup of node %s at %s lacks the %.*s",
@@ -47,7 +47,7 @@ static void look(struct judge *judge, void *context)
     const char **compared = context;
     const struct stage *stage = judge->stage;
     for (const struct site *site = stage->sites; site < stage->sites + stage->sites_count; site++) {
-        if (site->restored.after != NULL && site->restored.after != compared[site->number])
+        if (site->restored.after != nullptr && site->restored.after != compared[site->number])
             compare(judge, site);
         compared[site->number] = site->restored.after;
     }

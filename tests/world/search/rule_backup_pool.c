@@ -48,7 +48,7 @@ static void check_losses(struct judge *judge, const struct device *device,
         (event->way == LOSS_OF_ONE_LOGIN &&
          strcmp(rig_user(device->rig), rig_user(stage->devices[0].rig)) != 0) ||
         !rig_works_on(device->rig, foreign_pool_tip(pool)) ||
-        stage_find_event(stage, DEVICE_PAUSES, device->site->number, device->part) != NULL)
+        stage_find_event(stage, DEVICE_PAUSES, device->site->number, device->part) != nullptr)
         return;
     double share_ms = 4.0 * SECOND * foreign_pool_settings(pool)->difficulty / STAGE_SHARE_HASHES;
     memory->losing_ms += STAGE_STEP_MS;

@@ -46,7 +46,7 @@ static void check_delivery(struct judge *judge, const struct find *find, enum co
     bool is_sure = spell_has_lasted(&own->is_current, SETTLED_MS) ||
                    (spell_has_lasted(&own->is_good, SETTLED_MS) && are_lenders_steady(judge, coin));
     if (find->is_block[coin] && find->is_on_tip[coin] && is_sure &&
-        stage_find_block(judge->stage->networks[coin], find, coin) == NULL)
+        stage_find_block(judge->stage->networks[coin], find, coin) == nullptr)
         judge_fail(judge, "spoiled block",
                    "the %sblock %s of device %s is lost, although its node has a good source",
                    coin_word(coin), find->share.block_id, find->device->name);
@@ -58,7 +58,7 @@ static void check_delivery(struct judge *judge, const struct find *find, enum co
     struct header header = header_decode(find->share.task.work.header);
     // A daemon keeps no entry of a block with a wrong header, or a coinbase that is not final.
     bool is_due = find->is_block[coin] && hash_equal(&header.prev, stage_tip(daemon));
-    if (block != NULL ? block->is_invalid : is_due)
+    if (block != nullptr ? block->is_invalid : is_due)
         judge_fail(judge, "refused block", "the daemon of device %s refuses its block %s",
                    find->device->name, find->share.block_id);
 }
@@ -83,8 +83,8 @@ static struct json_value find_lost_row(const struct site *site, const struct fin
                                        enum coin coin, const struct block_entry *block)
 {
     char known_id[65];
-    const char *id = coin == COIN_OWN ? find->share.block_id : NULL;
-    if (block != NULL) {
+    const char *id = coin == COIN_OWN ? find->share.block_id : nullptr;
+    if (block != nullptr) {
         hash_to_display(&block->block.id, known_id);
         id = known_id;
     }
@@ -92,8 +92,8 @@ static struct json_value find_lost_row(const struct site *site, const struct fin
     for (struct json_value row =
              json_first(value_at(blocks, coin == COIN_AUX ? "aux.lost" : "lost"));
          json_exists(row); row = json_next(row)) {
-        if (id == NULL ? integer_at(row, "height") == find->aux_height
-                       : json_text_equals(json_get(row, "id"), id))
+        if (id == nullptr ? integer_at(row, "height") == find->aux_height
+                          : json_text_equals(json_get(row, "id"), id))
             return row;
     }
     return (struct json_value){};
@@ -129,7 +129,7 @@ static bool had_no_rival(const struct stage *stage, const struct find *find, enu
     int64_t height =
         coin == COIN_AUX ? find->aux_height : chain_find(chain, &header.prev)->height + 1;
     size_t cursor = 0;
-    for (const struct block_entry *entry; (entry = chain_next(chain, &cursor)) != NULL;) {
+    for (const struct block_entry *entry; (entry = chain_next(chain, &cursor)) != nullptr;) {
         if (entry->height == height &&
             entry->block.header.time <
                 world_start(stage->world) + (find->at_ms + DELAY_RACE + DELAY_LOOK) / SECOND)
@@ -141,7 +141,7 @@ static bool had_no_rival(const struct stage *stage, const struct find *find, enu
 static bool has_reached_a_daemon(const struct stage *stage, const struct find *find, enum coin coin)
 {
     for (size_t i = 0; i < stage->sites_count; i++) {
-        if (stage_find_block(stage->sites[i].daemons[coin], find, coin) != NULL)
+        if (stage_find_block(stage->sites[i].daemons[coin], find, coin) != nullptr)
             return true;
     }
     return false;
@@ -165,14 +165,14 @@ static void check_report(struct judge *judge, const struct site *site, const str
         return;
     const struct block_entry *block = stage_find_block(judge->stage->networks[coin], find, coin);
     bool has_daemon = own->coins[coin].is_current.is_on;
-    if (block != NULL && block->is_active && site == find->device->site) {
+    if (block != nullptr && block->is_active && site == find->device->site) {
         check_payment(judge, find, coin, block->height);
         if ((coin == COIN_OWN || has_daemon) && json_exists(find_lost_row(site, find, coin, block)))
             judge_fail(judge, "false loss", "node %s lists block %lld of the chain as lost",
                        site->name, (long long)block->height);
     }
     // ledger.md: without a daemon, a node sees nothing of Dogecoin's reorganisations.
-    if ((block != NULL && block->is_active) ||
+    if ((block != nullptr && block->is_active) ||
         (coin == COIN_AUX && !has_daemon && has_reached_a_daemon(judge->stage, find, coin)))
         return;
     bool is_finder = site == find->device->site;
@@ -215,7 +215,7 @@ static void check_reports(struct judge *judge, const struct site *site, enum coi
 
 static void watch_chain(const struct stage *stage, enum coin coin, struct blocks_memory *memory)
 {
-    bool is_reorganised = memory->tips[coin] != NULL && !memory->tips[coin]->is_active;
+    bool is_reorganised = memory->tips[coin] != nullptr && !memory->tips[coin]->is_active;
     memory->tips[coin] = chain_tip(coin_daemon_chain(stage->networks[coin]));
     spell_set(&memory->grows[coin], !is_reorganised && !hashing_is_paused(stage, coin),
               stage_now(stage));

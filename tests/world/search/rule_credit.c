@@ -72,7 +72,7 @@ static uint32_t link_bits_at(struct json_value credits, int64_t height)
     for (struct json_value link = json_first(json_get(credits, "links")); json_exists(link);
          link = json_next(link)) {
         if (integer_at(link, "height") == height)
-            return (uint32_t)strtoul(text_at(link, "link_bits"), NULL, 16);
+            return (uint32_t)strtoul(text_at(link, "link_bits"), nullptr, 16);
     }
     return 0;
 }
@@ -93,7 +93,7 @@ static bool has_earned_credit(const struct stage *stage, const struct find *find
                                             : stage->pool.easiest_bits,
                               &target));
     target = u256_shift_right(&target, next == 0);
-    target = u256_multiply_u64(&target, find->is_grain ? 2 : 1, NULL);
+    target = u256_multiply_u64(&target, find->is_grain ? 2 : 1, nullptr);
     return target_is_met(&find->share.hit.hash, &target);
 }
 
@@ -125,7 +125,7 @@ static bool can_witness(const struct judge *judge, const struct site *site)
     const struct site_sources *own = &judge->sources.sites[site->number];
     return own->runs.is_on && !site->is_elsewhere &&
            (own->may_pool.is_on || rest_is_allowed(site)) &&
-           (judge->stage->outdated_site == NULL || own->has_work.is_on);
+           (judge->stage->outdated_site == nullptr || own->has_work.is_on);
 }
 
 static void demand_credit(struct judge *judge, const struct find *find,

@@ -18,7 +18,7 @@ static bool names_loss(struct json_value status)
         "aux_daemon", "aux_daemon_behind", "aux_no_lender", "no_lender",
         "daemon",     "daemon_slow",       "clock"};
     for (size_t i = 0; i < sizeof(codes) / sizeof(codes[0]); i++) {
-        if (judge_has_alert(status, NULL, codes[i]))
+        if (judge_has_alert(status, nullptr, codes[i]))
             return true;
     }
     return false;
@@ -54,7 +54,7 @@ static void check_login(struct judge *judge, const struct device *device,
     spell_set(is_dropped, lacks_aux && judge->sources.sites[site].has_aux_job,
               stage_now(judge->stage));
     spell_set(is_untold,
-              lacks_aux && !judge_has_alert(judge->statuses[site], NULL, "upstream_no_aux"),
+              lacks_aux && !judge_has_alert(judge->statuses[site], nullptr, "upstream_no_aux"),
               stage_now(judge->stage));
     if (spell_has_lasted(is_dropped, 2 * DELAY_LOOK))
         judge_fail(
@@ -71,12 +71,12 @@ static void check_old_miner(struct judge *judge, struct dogecoin_memory *memory)
     const struct stage *stage = judge->stage;
     const struct old_miner *miner = &stage->old_miner;
     bool is_due =
-        miner->known_ms != 0 && stage_find_event(stage, OLD_MINER_LACKS_DOGECOIN, 0, 0) != NULL;
+        miner->known_ms != 0 && stage_find_event(stage, OLD_MINER_LACKS_DOGECOIN, 0, 0) != nullptr;
     bool has_job = is_due && rig_has_job(miner->with_x);
     spell_set(&memory->is_old_miner_idle,
               is_due && !has_job && judge->sources.sites[0].has_work.is_on, stage_now(stage));
     spell_set(&memory->is_old_miner_untold,
-              has_job && !judge_has_alert(judge->statuses[0], NULL, "no_aux_address"),
+              has_job && !judge_has_alert(judge->statuses[0], nullptr, "no_aux_address"),
               stage_now(stage));
     if (spell_has_lasted(&memory->is_old_miner_idle, DELAY_SWITCH))
         judge_fail(judge, "old miner without work", "its error: \"%s\"", rig_error(miner->with_x));
@@ -95,7 +95,7 @@ static void look(struct judge *judge, void *context)
         check_old_miner(judge, context);
     }
     for (const struct site *site = stage->sites; site < stage->sites + stage->sites_count; site++) {
-        if (site->stray != NULL && rig_has_job(site->stray))
+        if (site->stray != nullptr && rig_has_job(site->stray))
             judge_fail(judge, "login without Dogecoin", "node %s accepts it", site->name);
     }
 }

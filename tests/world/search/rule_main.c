@@ -28,7 +28,7 @@ static void check_outdated(struct judge *judge, const struct site *site)
     bool uses_daemon = json_text_equals(value_at(status, "choice.source"), "daemon");
     if (uses_daemon && json_text_equals(value_at(status, "choice.jobs"), "pool"))
         judge_fail(judge, "outdated daemon", "node %s mines for the pool with it", site->name);
-    if (!judge_has_alert(status, NULL, "daemon_version"))
+    if (!judge_has_alert(status, nullptr, "daemon_version"))
         judge_fail(judge, "outdated daemon", "node %s does not report it", site->name);
 }
 
@@ -37,7 +37,7 @@ static void check_knots(struct judge *judge, const struct site *site, struct spe
 {
     struct json_value source = value_at(judge->statuses[site->number], "choice.source");
     spell_set(uses_knots,
-              stage_find_event(judge->stage, DAEMON_LEAVES_BITCOIN, site->number, 0) != NULL &&
+              stage_find_event(judge->stage, DAEMON_LEAVES_BITCOIN, site->number, 0) != nullptr &&
                   json_text_equals(source, "daemon"),
               stage_now(judge->stage));
     if (spell_has_lasted(uses_knots, DELAY_DAEMON_SILENT + DELAY_LOOK))

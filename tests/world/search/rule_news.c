@@ -64,7 +64,7 @@ static int64_t open_sats(const struct stage *stage, const struct announcement *m
     unsigned allowed = news->heights[height].repeats;
     int64_t most = 0;
     size_t cursor = 0;
-    for (const struct block_entry *block; (block = chain_next(chain, &cursor)) != NULL;) {
+    for (const struct block_entry *block; (block = chain_next(chain, &cursor)) != nullptr;) {
         if (block->height != height || !block->was_connected)
             continue;
         int64_t sats = paid_to_site(stage, message->site, message->coin, block);
@@ -100,7 +100,7 @@ static bool add_unconfirmed(const struct stage *stage, enum coin coin, struct co
         if (!find->is_block[coin] || (coin == COIN_AUX && find->aux_height != height))
             continue;
         const struct block_entry *block = stage_find_block(stage->networks[coin], find, coin);
-        allowed += block == NULL || !block->is_active;
+        allowed += block == nullptr || !block->is_active;
     }
     return ++news->heights[height].unconfirmed <= allowed;
 }
@@ -113,8 +113,8 @@ static struct announcement decode(const struct site *site, struct json_value bod
         .site = site,
         .coin = json_text_equals(json_get(body, "coin"), "aux coins") ? COIN_AUX : COIN_OWN,
         .last = integer_at(body, "height"),
-        .sats = strtoll(text_at(body, "amount_sats"), NULL, 10)};
-    message.first = range == NULL ? message.last : strtoll(range + strlen(lead), NULL, 10);
+        .sats = strtoll(text_at(body, "amount_sats"), nullptr, 10)};
+    message.first = range == nullptr ? message.last : strtoll(range + strlen(lead), nullptr, 10);
     assert_in_range(message.last, message.first, HEIGHTS_MAX - 1);
     return message;
 }
@@ -128,8 +128,9 @@ static void read_message(struct judge *judge, const struct site *site, struct si
     const char *event = text_at(body, "event");
     bool is_payment = strcmp(event, "payment") == 0;
     bool is_summary = strcmp(event, "restored_payments") == 0;
-    bool is_right = is_payment ? add_confirmed(stage, &message, news)
-                               : !is_summary || site->restored.path != NULL || site->damaged_ms > 0;
+    bool is_right = is_payment
+                        ? add_confirmed(stage, &message, news)
+                        : !is_summary || site->restored.path != nullptr || site->damaged_ms > 0;
     if (strcmp(event, "unconfirmed_payment") == 0)
         is_right = add_unconfirmed(stage, message.coin, news, message.last) &&
                    (message.first == message.last ||
@@ -181,7 +182,7 @@ static void check_block(struct judge *judge, const struct site *site, enum coin 
             coin_daemon_paid_by(stage->networks[coin], block, judge_address(device, coin)) == 0)
             continue;
         if (strstr(shoal_try(site->node, "payouts --csv").out,
-                   coin_daemon_block(stage->networks[coin], block->height).id) != NULL)
+                   coin_daemon_block(stage->networks[coin], block->height).id) != nullptr)
             judge_fail(judge, "untold payment",
                        "node %s does not announce the payment of %s block %lld to device %s",
                        site->name, judge_chain(judge, coin)->name, (long long)block->height,
@@ -200,7 +201,7 @@ static void check_coverage(struct judge *judge, const struct site *site, enum co
               own->coins[coin].is_current.is_on && own->has_work.is_on &&
                   (own->has_peer.is_on || stage->sites_count == 1) &&
                   now - site->started_ms > DELAY_LOOK && now - site->changed_ms > DELAY_LOOK &&
-                  stage_find_event(stage, DISK_IS_FULL, site->number, 0) == NULL,
+                  stage_find_event(stage, DISK_IS_FULL, site->number, 0) == nullptr,
               now);
     if (site->forgot_ms > news->begun_ms && site->remembers_ms < news->begun_ms)
         news->begun_ms = 0;
@@ -214,7 +215,7 @@ static void check_coverage(struct judge *judge, const struct site *site, enum co
         struct pace pace = stage_pace(stage->networks[coin]);
         struct level deep = level_add(pace_level(pace, news->next_height), DEPTH);
         const struct block_entry *above = chain_at(chain, pace_last_height(pace, deep));
-        if (above == NULL ||
+        if (above == nullptr ||
             above->block.header.time > world_start(stage->world) + (now - ANNOUNCE_MS) / SECOND)
             return;
         assert_in_range(news->next_height, 0, HEIGHTS_MAX - 1);

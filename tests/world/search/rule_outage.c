@@ -63,14 +63,14 @@ static void look(struct judge *judge, void *context)
             json_exists(judge->statuses[site->number]))
             note_tip(judge, site, memory);
     }
-    if (is_recent || memory->witness == NULL)
+    if (is_recent || memory->witness == nullptr)
         return;
     // The site's daemon may end the doubt, and a device find a link, before the peers are back.
     if (memory->height > memory->excused_height + 1 && is_undisturbed(stage, memory->seen_ms) &&
         !credits(memory->witness, memory->link, memory->height))
         judge_fail(judge, "credit lost in an outage", "node %s has lost its link %lld",
                    memory->witness->name, (long long)memory->height);
-    memory->witness = NULL;
+    memory->witness = nullptr;
 }
 
 const struct judge_rule rule_outage = {sizeof(struct outage_memory), .look = look};

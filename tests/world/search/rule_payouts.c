@@ -16,7 +16,7 @@
 
 struct judged_link {
     const char *id;
-    const struct judged_link *anchor; // NULL: link 0
+    const struct judged_link *anchor; // nullptr: link 0
     int64_t tip_height;
     bool is_aux_known; // the auxiliary credits of this link and its ancestors are
     int64_t credits[COINS_COUNT][MINERS_MAX];
@@ -50,20 +50,20 @@ static int64_t level_of(const struct payout_check *check, int64_t height)
     return pace_level(check->pace, height).number;
 }
 
-// NULL for a share that no story records, such as that of a newcomer.
+// nullptr for a share that no story records, such as that of a newcomer.
 static const struct find *find_share(const struct stage *stage, struct json_value share)
 {
     for (size_t i = stage->finds_count; i > 0; i--) {
         if (json_text_equals(json_get(share, "id"), stage->finds[i - 1].share.id))
             return &stage->finds[i - 1];
     }
-    return NULL;
+    return nullptr;
 }
 
 static size_t miner_of(struct judge *judge, struct json_value share)
 {
     const struct find *find = find_share(judge->stage, share);
-    if (find != NULL)
+    if (find != nullptr)
         return find->device->number;
     for (size_t i = 0; i < judge_miners_count(judge); i++) {
         if (json_text_equals(json_get(share, "address"), judge_miner(judge, i, COIN_OWN).address))
@@ -76,20 +76,20 @@ static size_t miner_of(struct judge *judge, struct json_value share)
 static bool is_detached(const struct payout_check *check, const struct judged_link *anchor,
                         int64_t prev_height)
 {
-    return anchor == NULL ||
+    return anchor == nullptr ||
            level_of(check, prev_height) >= level_of(check, anchor->tip_height) + EPOCH_LEVELS;
 }
 
 // Only a job with an auxiliary block names the miner's address on that chain.
 static bool earns(const struct find *find, enum coin coin)
 {
-    return coin == COIN_OWN || (find != NULL && find->aux_height > 0);
+    return coin == COIN_OWN || (find != nullptr && find->aux_height > 0);
 }
 
 // A kill can cut off the answer to a share, and the status may not show a device's last job.
 static bool is_aux_known(const struct find *find)
 {
-    return find != NULL && find->is_job_listed;
+    return find != nullptr && find->is_job_listed;
 }
 
 static void add_credits(const struct payout_check *check, struct json_value listed,
@@ -98,14 +98,15 @@ static void add_credits(const struct payout_check *check, struct json_value list
     const struct stage *stage = check->judge->stage;
     size_t finder = miner_of(check->judge, listed);
     const struct find *own = find_share(stage, listed);
-    link->is_aux_known = is_aux_known(own) && (link->anchor == NULL || link->anchor->is_aux_known);
+    link->is_aux_known =
+        is_aux_known(own) && (link->anchor == nullptr || link->anchor->is_aux_known);
     for (enum coin coin = 0; coin < stage->coins; coin++) {
         if (earns(own, coin) && !is_detached(check, link->anchor, link->tip_height))
-            link->credits[coin][finder] = strtoll(text_at(listed, "weight"), NULL, 10);
+            link->credits[coin][finder] = strtoll(text_at(listed, "weight"), nullptr, 10);
         for (struct json_value grain = json_first(json_get(listed, "included")); json_exists(grain);
              grain = json_next(grain)) {
             const struct find *find = find_share(stage, grain);
-            int64_t weight = strtoll(text_at(grain, "weight"), NULL, 10);
+            int64_t weight = strtoll(text_at(grain, "weight"), nullptr, 10);
             int64_t fee = weight * stage->pool.inclusion_fee_bp / 10000;
             link->is_aux_known &= is_aux_known(find);
             if (!earns(find, coin) ||
@@ -117,7 +118,7 @@ static void add_credits(const struct payout_check *check, struct json_value list
     }
 }
 
-// NULL for link 0, and if the finder's node has no such link.
+// nullptr for link 0, and if the finder's node has no such link.
 // NOLINTNEXTLINE(misc-no-recursion): ends at a link that was read before
 static const struct judged_link *read_link(const struct payout_check *check, const char *id)
 {
@@ -129,10 +130,10 @@ static const struct judged_link *read_link(const struct payout_check *check, con
     struct json_value listed =
         shoal_ask(check->find->device->site->node, "{\"command\":\"link\",\"id\":\"%s\"}", id);
     if (!json_is_present(json_get(listed, "height")) || integer_at(listed, "height") == 0)
-        return NULL;
+        return nullptr;
     const struct judged_link *anchor = read_link(check, text_at(listed, "anchor"));
-    if (anchor == NULL && integer_at(listed, "height") > 1)
-        return NULL;
+    if (anchor == nullptr && integer_at(listed, "height") > 1)
+        return nullptr;
     assert_true(memory->links_count < LINKS_MAX);
     struct judged_link *link = &memory->links[memory->links_count++];
     link->id = id;
@@ -168,11 +169,12 @@ static int64_t add_window(const struct payout_check *check, const struct judged_
     int64_t own_sum = 0, sum = 0;
     if (is_detached(check, anchor, check->find->prev_height))
         return 0;
-    while (epoch != NULL && level_of(check, epoch->tip_height) + EPOCH_LEVELS >
-                                level_of(check, check->find->prev_height))
+    while (epoch != nullptr && level_of(check, epoch->tip_height) + EPOCH_LEVELS >
+                                   level_of(check, check->find->prev_height))
         epoch = epoch->anchor;
-    for (const struct judged_link *link = epoch; link != NULL && !is_too_old(check, link, epoch) &&
-                                                 (double)own_sum < window_work(check, epoch);
+    for (const struct judged_link *link = epoch;
+         link != nullptr && !is_too_old(check, link, epoch) &&
+         (double)own_sum < window_work(check, epoch);
          link = link->anchor) {
         for (size_t i = 0; i < MINERS_MAX; i++) {
             own_sum += link->credits[COIN_OWN][i];
@@ -252,7 +254,7 @@ static int64_t sum_outputs(const struct tx_view *tx)
 
 static void check_outputs(const struct payout_check *check, const struct judged_link *anchor)
 {
-    if (check->coin == COIN_AUX && anchor != NULL && !anchor->is_aux_known)
+    if (check->coin == COIN_AUX && anchor != nullptr && !anchor->is_aux_known)
         return;
     int64_t weights[MINERS_MAX] = {};
     int64_t sum = add_window(check, anchor, weights);
@@ -312,14 +314,14 @@ static void check_block(const struct payout_check *check)
     const struct site *site = find->device->site;
     check_sum(check);
     if (find->device->is_solo) {
-        check_outputs(check, NULL);
+        check_outputs(check, nullptr);
         return;
     }
     if (!shoal_is_running(site->node) || site->started_ms >= find->at_ms)
         return;
     // A block is no link if the pool's target has become harder than the coin's, or if it is solo.
     const struct judged_link *link = read_link(check, find->share.id);
-    if (link != NULL)
+    if (link != nullptr)
         check_outputs(check, link->anchor);
     else if (find->is_for_pool)
         check_outputs(check, read_link(check, find->best_link));
@@ -342,8 +344,8 @@ static void look(struct judge *judge, void *context)
             check.network = stage->networks[check.coin];
             check.block = check.find->is_block[check.coin]
                               ? stage_find_block(check.network, check.find, check.coin)
-                              : NULL;
-            if (check.block != NULL && check.block->is_active)
+                              : nullptr;
+            if (check.block != nullptr && check.block->is_active)
                 check_block(&check);
         }
     }

@@ -14,14 +14,14 @@ static void check_site(struct judge *judge, const struct site *site, struct json
     if (!is_resting || json_text_equals(value_at(status, "choice.jobs"), "pool"))
         judge_fail(judge, "no rest", "node %s works for a pool that has dropped its shares",
                    site->name);
-    if (!judge_has_alert(status, NULL, "not_credited") ||
+    if (!judge_has_alert(status, nullptr, "not_credited") ||
         inbox_count(site->inbox, "\"code\":\"not_credited\"") == 0)
         judge_fail(judge, "untold rest", "node %s does not report its rest", site->name);
     // An effect has no code: it is a sentence in the alert of its cause.
     for (struct json_value alert = json_first(json_get(status, "alerts")); json_exists(alert);
          alert = json_next(alert)) {
         if (!json_text_equals(json_get(alert, "code"), "not_credited") &&
-            strstr(text_at(alert, "text"), "Miners mine solo.") != NULL)
+            strstr(text_at(alert, "text"), "Miners mine solo.") != nullptr)
             judge_fail(judge, "wrong cause", "node %s blames %s for its solo jobs", site->name,
                        text_at(alert, "code"));
     }

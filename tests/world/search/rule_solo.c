@@ -15,7 +15,7 @@ static void check_find(struct judge *judge, const struct find *find,
 {
     const struct site *site = find->device->site;
     const struct site_sources *own = &judge->sources.sites[site->number];
-    const char *check = NULL;
+    const char *check = nullptr;
     if (spell_has_lasted(&own->doubt.is_due, DELAY_PEER_SILENT + STAGE_STEP_MS))
         check = "link in doubt";
     else if (spell_has_lasted(&memory->is_alone[site->number],
@@ -26,7 +26,7 @@ static void check_find(struct judge *judge, const struct find *find,
     else if (spell_has_lasted(&own->coins[COIN_OWN].is_forked, DELAY_SWITCH) &&
              find->prev_height <= coin_daemon_height(site->daemons[COIN_OWN]))
         check = "link on a fork";
-    if (check != NULL && stage_is_link(find))
+    if (check != nullptr && stage_is_link(find))
         judge_fail(judge, check, "device %s has found one", find->device->name);
 }
 

@@ -17,7 +17,7 @@ static const char *list_series(struct world *world, struct json_value status)
          alert = json_next(alert)) {
         const char *line = world_text(world, SERIES "code=\"%s\",severity=\"%s\"} 1",
                                       text_at(alert, "code"), text_at(alert, "severity"));
-        if (strstr(lines, line) == NULL)
+        if (strstr(lines, line) == nullptr)
             lines = world_text(world, "%s%s", lines, line);
     }
     return lines;
@@ -36,8 +36,8 @@ static const char *summarise(struct world *world, struct json_value status)
 
 static bool has_all_series(const char *text, const char *wanted)
 {
-    for (const char *line = wanted; (line = strstr(line, SERIES)) != NULL; line++) {
-        if (memmem(text, strlen(text), line, 1 + strcspn(line + 1, "\n")) == NULL)
+    for (const char *line = wanted; (line = strstr(line, SERIES)) != nullptr; line++) {
+        if (memmem(text, strlen(text), line, 1 + strcspn(line + 1, "\n")) == nullptr)
             return false;
     }
     return true;
@@ -55,7 +55,7 @@ static bool check_site(struct judge *judge, const struct site *site, const char 
         return false;
     const char *series = list_series(world, status), *code = text_at(status, "verdict.code");
     bool is_loss = json_text_equals(value_at(status, "verdict.severity"), "loss");
-    if (is_loss != (strstr(series, "\"loss\"") != NULL))
+    if (is_loss != (strstr(series, "\"loss\"") != nullptr))
         judge_fail(judge, "verdict differs", "node %s has the verdict %s", site->name, summary);
     if ((truth_at(status, "verdict.is_alert") &&
          !json_text_equals(value_at(status, "banner.code"), code)) ||
@@ -94,7 +94,8 @@ static void look(struct judge *judge, void *context)
             continue;
         check_failed_daemon(judge, site);
         const char *summary = summarise(stage->world, judge->statuses[site->number]);
-        bool is_new = checked[site->number] == NULL || strcmp(checked[site->number], summary) != 0;
+        bool is_new =
+            checked[site->number] == nullptr || strcmp(checked[site->number], summary) != 0;
         if (is_new && check_site(judge, site, summary))
             checked[site->number] = summary;
     }

@@ -6,7 +6,7 @@
 struct device_waste {
     int64_t wasted_ms;
     // A loss in settled times. The next status may still show its cause, such as a longer coinbase.
-    const char *check; // NULL: none
+    const char *check; // nullptr: none
     int64_t lost_ms;
     struct spell lacks_fees;
 };
@@ -62,12 +62,12 @@ static void check_device(struct judge *judge, const struct device *device,
     bool is_owed_fees =
         spell_has_lasted(&waste->lacks_fees, device->model.habits.job_lag_s * SECOND);
     if (!is_settled(judge, device)) {
-        waste->check = NULL;
-    } else if (waste->check == NULL && is_on_time && (is_owed || is_owed_fees)) {
+        waste->check = nullptr;
+    } else if (waste->check == nullptr && is_on_time && (is_owed || is_owed_fees)) {
         waste->check = is_owed ? "steady waste" : "work without fees";
         waste->lost_ms = now;
     }
-    if (waste->check != NULL && now - waste->lost_ms > DELAY_LOOK)
+    if (waste->check != nullptr && now - waste->lost_ms > DELAY_LOOK)
         judge_fail(judge, waste->check, "device %s has had it %lld s ago", device->name,
                    (long long)((now - waste->lost_ms) / SECOND));
 }

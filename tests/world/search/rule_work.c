@@ -122,7 +122,7 @@ static void look(struct judge *judge, void *context)
         check_old_tip(judge, &judge->stage->finds[memory->finds_count]);
     for (size_t i = 0; i < judge->stage->devices_count; i++) {
         const struct device *device = &judge->stage->devices[i];
-        if (device->refusal != NULL)
+        if (device->refusal != nullptr)
             judge_fail(judge, "refused share", "device %s gets \"%s\" for a valid share",
                        device->name, device->refusal);
         if (!stage_is_off(judge->stage, device))

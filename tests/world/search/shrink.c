@@ -90,8 +90,8 @@ static bool cut_firmware(struct plan *plan)
     for (size_t i = 0; i < (size_t)PLAN_SITES_MAX * PLAN_DEVICES_MAX; i++) {
         struct plan_device *device =
             &plan->sites[i / PLAN_DEVICES_MAX].devices[i % PLAN_DEVICES_MAX];
-        was_set |= device->firmware != NULL;
-        device->firmware = NULL;
+        was_set |= device->firmware != nullptr;
+        device->firmware = nullptr;
     }
     return was_set;
 }

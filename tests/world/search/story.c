@@ -22,8 +22,8 @@ static void print_kind(const struct plan_device *device)
     static const char *const overflows[] = {[OVERFLOW_SPOILS] = "spoils shares",
                                             [OVERFLOW_SILENT] = "is silent",
                                             [OVERFLOW_DISCONNECTS] = "disconnects"};
-    printf(", %s", device->firmware != NULL ? device->firmware : device->kind->model);
-    print_if(device->firmware != NULL, "has a backup pool");
+    printf(", %s", device->firmware != nullptr ? device->firmware : device->kind->model);
+    print_if(device->firmware != nullptr, "has a backup pool");
     print_if(device->has_vardiff, "variable difficulty");
     if (device->coinbase_max > 0)
         printf(", %s above %zu bytes", overflows[device->overflow], device->coinbase_max);
@@ -88,10 +88,10 @@ static void print_site(const struct plan *plan, unsigned number)
         printf("; device %c%u: %s", 'a' + number, i + 1, protocols[device->protocol]);
         print_if(device->is_solo, "solo");
         print_if(device->keeps_extranonce, "fixed extranonce");
-        if (device->kind != NULL)
+        if (device->kind != nullptr)
             print_kind(device);
-        print_habits(device->firmware != NULL ? &device_model_get(device->firmware)->habits
-                                              : &device->habits);
+        print_habits(device->firmware != nullptr ? &device_model_get(device->firmware)->habits
+                                                 : &device->habits);
     }
     printf("\n");
 }

@@ -77,10 +77,10 @@ static void play(struct world *world, const struct plan *plan, struct trial_resu
 struct trial trial_begin(const struct plan *plan)
 {
     struct trial trial = {.seed = plan->seed, .folder = test_folder_new_in_memory()};
-    trial.result = mmap(NULL, sizeof(*trial.result), PROT_READ | PROT_WRITE,
+    trial.result = mmap(nullptr, sizeof(*trial.result), PROT_READ | PROT_WRITE,
                         MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     assert_true(trial.result != MAP_FAILED);
-    fflush(NULL);
+    fflush(nullptr);
     trial.process = fork();
     assert_true(trial.process >= 0);
     if (trial.process > 0)

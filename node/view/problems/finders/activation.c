@@ -57,7 +57,8 @@ static bool lacks_fast_templates(const struct problem_search *search)
     return due != 0 && wall_seconds(net_loop_now(core->loop).wall) >= due &&
            !best->pace.stays_slow && !pace_is_fast(best->pace, best->height) &&
            work->plan.reason == REASON_NO_LENDER &&
-           work->facts.coins[COIN_OWN].peers == PEERS_OFFER_NONE && work->facts.not_synced == NULL;
+           work->facts.coins[COIN_OWN].peers == PEERS_OFFER_NONE &&
+           work->facts.not_synced == nullptr;
 }
 
 static enum finding find_coin_upgrade(struct problem_search *search)

@@ -32,7 +32,7 @@ static enum finding find_daemon_still(struct problem_search *search)
     const struct coin_mining *own = &search->mining->coins[COIN_OWN];
     const struct chain_behind *behind = &own->daemons.behind;
     if (search->coin == COIN_AUX || !behind->is_still || behind->is_on_fork ||
-        behind->state == BEHIND_PROVEN || own->sources.own == NULL)
+        behind->state == BEHIND_PROVEN || own->sources.own == nullptr)
         // A late daemon catches up in each long pause between blocks.
         return problem_absent_unless(
             may_lag(search) ||
@@ -80,7 +80,7 @@ PROBLEM_ROW(daemon_behind, "Your full node gets no blocks", "No full node is beh
 static enum finding find_daemon_fork(struct problem_search *search)
 {
     const struct coin_mining *own = &search->mining->coins[COIN_OWN];
-    if (!own->daemons.behind.is_on_fork || own->sources.own == NULL)
+    if (!own->daemons.behind.is_on_fork || own->sources.own == nullptr)
         return problem_absent_unless(may_lag(search));
     write_format(&search->text,
                  "%s refuses the chain that the pool follows. It is at block %" PRId64

@@ -27,7 +27,7 @@ static enum finding find_rejected(struct problem_search *search)
     enum coin coin = search->coin;
     struct ledger_list found = ledger_found(search->view->books->ledger, coin);
     int64_t now_s = wall_seconds(view_now(search->view).wall);
-    const struct ledger_block *newest = NULL;
+    const struct ledger_block *newest = nullptr;
     size_t count = 0;
     for (size_t i = 0; i < found.count; i++) {
         if (!is_alarming(found.items[i], now_s))
@@ -35,7 +35,7 @@ static enum finding find_rejected(struct problem_search *search)
         newest = found.items[i];
         count++;
     }
-    if (newest == NULL)
+    if (newest == nullptr)
         return FINDING_ABSENT;
     write_format(&search->text, "%s rejected %sblock %" PRId64 " of this node.",
                  problem_daemon_product(search, coin), newest->is_solo ? "solo " : "",
@@ -113,7 +113,7 @@ static enum finding find_lost(struct problem_search *search)
 {
     struct ledger_list blocks = ledger_blocks(search->view->books->ledger, search->coin);
     int64_t now_s = wall_seconds(view_now(search->view).wall);
-    const struct ledger_block *newest = NULL;
+    const struct ledger_block *newest = nullptr;
     size_t count = 0;
     bool has_own = false;
     for (size_t i = 0; i < blocks.count; i++) {
@@ -121,12 +121,12 @@ static enum finding find_lost(struct problem_search *search)
         if (!block_is_lost_by_fault(block) || block_is_rejected(block) ||
             llabs(now_s - block->loss.fault_at) >= SHOWN_S)
             continue;
-        if (newest == NULL || block->loss.fault_at >= newest->loss.fault_at)
+        if (newest == nullptr || block->loss.fault_at >= newest->loss.fault_at)
             newest = block;
         has_own |= block_is_found_here(block) && !is_doubted(block);
         count++;
     }
-    if (newest == NULL)
+    if (newest == nullptr)
         return FINDING_ABSENT;
     word_loss(search, newest, count);
     return problem_add(

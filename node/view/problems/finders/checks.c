@@ -71,7 +71,7 @@ PROBLEM_ROW(daemon_refuses, "A test block was refused", "The self-check passes a
 static const char *worker_or_address(const char *user)
 {
     const char *point = strchr(user, '.');
-    return point == NULL || point[1] == '\0' ? user : point + 1;
+    return point == nullptr || point[1] == '\0' ? user : point + 1;
 }
 
 // This is only a warning, because a stranger's miner must not make `status --check` fail.

@@ -11,7 +11,7 @@ static void write_loss(struct problem_search *search, const struct credit_strike
 {
     write_format(&search->text, " It has not credited %.0f %% of %s recent shares",
                  100 * strike->lost_part, whose);
-    if (strike->is_aux_only && search->view->pool->aux_chain != NULL)
+    if (strike->is_aux_only && search->view->pool->aux_chain != nullptr)
         write_format(&search->text, " for %s", problem_coin_title(search, COIN_AUX));
     write_text(&search->text, ". A large miner may be leaving them out");
 }

@@ -92,7 +92,7 @@ static enum finding find_aux_daemons(struct problem_search *search)
         return FINDING_UNKNOWN;
     view_backend(search->view, COIN_AUX, search->mining->coins[COIN_AUX].daemons.backend, &daemons);
     bool is_late = !daemons.has_work && !work_awaits_aux(&search->mining->work);
-    if (!view_has_daemon(search->view, COIN_AUX) && merged->block_template == NULL &&
+    if (!view_has_daemon(search->view, COIN_AUX) && merged->block_template == nullptr &&
         !view_misses_aux(search->view))
         return find_guests_without_aux(search);
     bool is_borrowing = view_is_borrowing(search->view, COIN_AUX);
@@ -104,7 +104,7 @@ static enum finding find_aux_daemons(struct problem_search *search)
     write_format(
         &search->advice, " %s",
         is_borrowing ? "Miners work on borrowed templates meanwhile."
-        : merged->block_template != NULL
+        : merged->block_template != nullptr
             ? "For up to ten minutes, miners work on its last block, which is soon outdated."
             : view_aux_loss_effect(search->view));
     bool is_needed = search->view->config->aux_required && !is_borrowing;
@@ -203,7 +203,7 @@ static enum finding find_report(struct problem_search *search)
     view_daemons(search->view, COIN_OWN, &daemons);
     bool is_version = search->kind == PROBLEM_DAEMON_VERSION;
     const char *report = is_version ? daemons.warning : daemons.notice;
-    if (report == NULL)
+    if (report == nullptr)
         return problem_absent_unless(search->daemons.lacks_report &&
                                      problem_awaits_daemons(search));
     const char *text = is_version ? "A full node is too old." : "A full node reports a warning.";

@@ -20,7 +20,8 @@ static void add_misfit(void *context, const struct stratum_refused_device *devic
     struct view_misfit misfit = view_misfit(misfits->view, device);
     enum problem_kind kind =
         device->symptom == STRATUM_SYMPTOM_NONE ? PROBLEM_DEVICE_LIMIT : PROBLEM_DEVICE_FAILS;
-    if (misfit.cause == NULL || misfit.is_overridden || device->is_guest || kind != misfits->kind ||
+    if (misfit.cause == nullptr || misfit.is_overridden || device->is_guest ||
+        kind != misfits->kind ||
         view_now(misfits->view).mono.ms - device->refused_at.ms > VIEW_REFUSAL_LASTS_MS)
         return;
     if (misfits->count++ == 0)

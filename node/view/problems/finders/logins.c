@@ -23,18 +23,18 @@ static enum finding absent_after(const struct problem_search *search, int64_t ms
     return problem_absent_unless(is_unknown || view_stratum_totals(search->view).admitting_ms < ms);
 }
 
-// `nearby` is the name of a nearby worker, or NULL. A remote name can be the text of a stranger.
+// `nearby` is the name of a nearby worker, or nullptr. A remote name can be the text of a stranger.
 static enum finding add_miners(struct problem_search *search, size_t count, const char *nearby,
                                size_t affected)
 {
-    if (nearby == NULL)
+    if (nearby == nullptr)
         write_text(&search->text, " It connects from the internet, and may not be yours.");
     else if (nearby[0] != '\0')
         write_format(&search->text, " Its worker name is \"%s\".", nearby);
     if (count > 1)
         write_text(&search->text, " Other miners are affected, too.");
     return problem_add(search, (struct view_problem){.is_error = true,
-                                                     .may_be_stranger = nearby == NULL,
+                                                     .may_be_stranger = nearby == nullptr,
                                                      .affected = affected});
 }
 
@@ -52,7 +52,7 @@ static enum finding find_refused_logins(struct problem_search *search)
         write_format(&search->text, " Reason: %s", newest.reason.text);
     write_text(&search->advice, "Correct the pool settings of that miner. The Workers page "
                                 "(\"shoal workers\") lists the refused ones.");
-    return add_miners(search, 1, is_remote ? NULL : "", 0);
+    return add_miners(search, 1, is_remote ? nullptr : "", 0);
 }
 
 PROBLEM_ROW(login_refused, "A miner cannot log in", "No login has been refused lately", SUBJECT_OWN,
@@ -76,7 +76,7 @@ static enum finding find_ban(struct problem_search *search)
     write_format(&search->text, "A miner is banned. %s", named->ban_text);
     advise_checks(search, named->banned_lacks_rolling, "firmware and overclocking");
     write_text(&search->advice, " A ban lasts ten minutes.");
-    return add_miners(search, miners.all.banned, is_nearby ? miners.nearby.banned_worker : NULL,
+    return add_miners(search, miners.all.banned, is_nearby ? miners.nearby.banned_worker : nullptr,
                       1 + miners.nearby.recent_bans); // all strangers count as one
 }
 

@@ -72,8 +72,9 @@ static enum finding find_no_aux_address(struct problem_search *search)
     struct stratum_aux_miners miners =
         stratum_aux_miners(search->mining->miners.stratum, view_now(search->view));
     if (miners.omitting == 0)
-        return problem_absent_unless(aux != NULL && view_stratum_totals(search->view).admitting_ms <
-                                                        VIEW_REFUSAL_LASTS_MS);
+        return problem_absent_unless(aux != nullptr &&
+                                     view_stratum_totals(search->view).admitting_ms <
+                                         VIEW_REFUSAL_LASTS_MS);
     const char *title = problem_coin_title(search, COIN_AUX);
     if (miners.omitting == 1)
         write_format(&search->text, "A miner earns no %s, because it has no address for it.",

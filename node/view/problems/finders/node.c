@@ -23,7 +23,7 @@ PROBLEM_ROW(stopping, "The node is stopping", "The node runs again", SUBJECT_OPE
 static enum finding find_drained(struct problem_search *search)
 {
     const char *reason = work_drain_reason(&search->mining->work);
-    if (reason == NULL)
+    if (reason == nullptr)
         return FINDING_ABSENT;
     problem_begin_sentence(&search->text, reason);
     write_text(&search->advice,
@@ -95,7 +95,8 @@ static enum finding find_clock(struct problem_search *search)
             ? !clock->is_disputed && !problem_is_early(search, PEERS_TIMES_MS)
             : tip_ages_confirm_clock(&search->mining->tip_ages, view_now(search->view));
     if (!clock->is_refused && clock->ahead_s == 0) // the evidence comes from blocks and peers
-        return problem_absent_unless(search->mining->work.block_template == NULL || !is_confirmed);
+        return problem_absent_unless(search->mining->work.block_template == nullptr ||
+                                     !is_confirmed);
     if (!clock->is_refused)
         problem_find(search, PROBLEM_NO_DAEMON, COIN_OWN);
     return problem_add_worded(search, (struct view_problem){.is_pause_cause = clock->is_refused,
@@ -194,4 +195,5 @@ PROBLEM_ROW(authority_key, "The authority key is still here",
 
 // Only node/notify finds this one.
 PROBLEM_ROW(notify, "Notifications do not arrive", "Notifications arrive again", SUBJECT_OWN,
-            .find = NULL, .action = ACTION("Change the notifications", "#/settings/notifications"));
+            .find = nullptr,
+            .action = ACTION("Change the notifications", "#/settings/notifications"));

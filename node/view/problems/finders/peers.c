@@ -8,7 +8,7 @@
 static enum finding find_twin(struct problem_search *search)
 {
     struct swarm_problem twin = swarm_twin_problem(search->mining->swarm);
-    if (twin.text == NULL)
+    if (twin.text == nullptr)
         return problem_absent_unless(twin.is_unknown);
     return problem_add_worded(
         search, (struct view_problem){.is_error = true, .text = twin.text, .advice = twin.advice});
@@ -43,25 +43,25 @@ static enum finding find_network(struct problem_search *search)
     if (problem_find(search, PROBLEM_PROXY, COIN_OWN) == FINDING_PRESENT ||
         problem_find(search, PROBLEM_TWIN, COIN_OWN) == FINDING_PRESENT)
         return FINDING_UNKNOWN;
-    if (network.text == NULL)
+    if (network.text == nullptr)
         return problem_absent_unless(network.is_unknown);
     struct swarm_view parts = swarm_view(swarm);
-    if (parts.network != NULL) {
+    if (parts.network != nullptr) {
         stats = network_stats(parts.network);
         view_sync_progress(&stats.sync, progress);
     }
-    const char *seeds = search->is_private ? network.seeds : NULL;
+    const char *seeds = search->is_private ? network.seeds : nullptr;
     if (network.cause == SWARM_CAUSE_NO_DHT)
         write_text(&search->text, "The search for other nodes does not work");
     else
         problem_begin_sentence(&search->text, network.text);
-    if (seeds != NULL)
+    if (seeds != nullptr)
         write_format(&search->text, ": %s", seeds);
     write_format(&search->advice, "%s%s%s%s", progress, swarm_first_advice(&network),
                  network.advice, search->clock.hint);
     // Tor accepts connections also while it has no network.
     const char *unreached = view_proxy(search->view).unreached;
-    if (unreached != NULL && parts.network != NULL && stats.outbound == 0)
+    if (unreached != nullptr && parts.network != nullptr && stats.outbound == 0)
         write_format(&search->advice,
                      " The proxy answers, but reaches no node (%s): check its log.", unreached);
     if (view_expects_daemon(search->view, COIN_OWN)) // A borrower cannot mine alone.
@@ -97,7 +97,7 @@ PROBLEM_ROW(cut_off, "No peer on the internet for hours", "The wait for other no
 static enum finding find_rule_change(struct problem_search *search)
 {
     struct swarm_problem rules = swarm_rules_problem(search->mining->swarm);
-    if (rules.text == NULL)
+    if (rules.text == nullptr)
         return problem_absent_unless(rules.is_unknown);
     // Each warning is notified, so that an open one for another block hides none.
     return problem_add_worded(search, (struct view_problem){.text = rules.text,

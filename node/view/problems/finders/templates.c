@@ -21,7 +21,8 @@ static enum finding find_old_tips(struct problem_search *search)
     const struct node_work *work = &search->mining->work;
     const struct tip_ages *ages = &search->mining->tip_ages;
     char age[UNITS_TEXT_SIZE];
-    if (ages->state != TIPS_OLD || work->block_template == NULL || work->facts.wrong_clock != NULL)
+    if (ages->state != TIPS_OLD || work->block_template == nullptr ||
+        work->facts.wrong_clock != nullptr)
         return problem_absent_unless(ages->state != TIPS_CURRENT);
     bool is_borrowed = block_template_is_borrowed(work->block_template);
     bool is_at_risk = are_blocks_at_risk(search->view, work->block_template) &&

@@ -51,7 +51,7 @@ static enum finding find_pause(struct problem_search *search)
         return problem_absent_unless(view_turned_away(search->view).all.unserved > 0 ||
                                      is_pool_untried(search));
     bool is_intended =
-        work_drain_reason(&search->mining->work) != NULL || search->view->core->is_stopping;
+        work_drain_reason(&search->mining->work) != nullptr || search->view->core->is_stopping;
     struct view_upstream upstream;
     problem_begin_sentence(&search->text, readiness.reason);
     bool is_given_up = search->mining->work.plan.supply[STRATUM_ONE_COIN] == SUPPLY_NONE;

@@ -94,9 +94,10 @@ static inline struct bench *bench_new(size_t seen_max)
     bench->seeded.state = 7;
     bench->env = seeded_env(&bench->seeded);
     toy_chain_init(&bench->chain, &bench->env);
-    struct gossip_config config = {.chain = &bench->chain.table,
-                                   .events = {bench, take, blame, note_delivery, note_block, NULL},
-                                   .seen_max = seen_max};
+    struct gossip_config config = {
+        .chain = &bench->chain.table,
+        .events = {bench, take, blame, note_delivery, note_block, nullptr},
+        .seen_max = seen_max};
     bench->gossip = gossip_new(&bench->env, &config);
     assert_non_null(bench->gossip);
     bench->ms = 1000;
@@ -150,7 +151,7 @@ static inline void give_ids(struct bench *bench, uint32_t peer, enum peer_messag
 static inline void tell_own(struct bench *bench, const uint8_t bytes[TOY_SIZE], const char *body)
 {
     bench->chain.newest =
-        toy_keep(&bench->chain, bytes, (const uint8_t *)body, body == NULL ? 0 : strlen(body));
+        toy_keep(&bench->chain, bytes, (const uint8_t *)body, body == nullptr ? 0 : strlen(body));
     toy_tell(&bench->chain, bench->gossip, true, toy_now(bench->ms));
     run_until(bench, bench->ms);
 }

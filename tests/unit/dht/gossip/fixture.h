@@ -19,7 +19,7 @@ enum toy_byte { TOY_VALID = 1, TOY_UNKNOWN, TOY_INVALID, TOY_IGNORED };
 struct toy_share {
     struct hash256 id;
     uint8_t bytes[TOY_SIZE];
-    uint8_t *body; // NULL: none
+    uint8_t *body; // nullptr: none
     size_t body_size;
 };
 
@@ -50,14 +50,14 @@ static inline struct hash256 toy_make(uint8_t bytes[TOY_SIZE], enum toy_byte ver
 static inline bool toy_has_share(void *context, const struct hash256 *id)
 {
     const struct toy_chain *chain = context;
-    return map_find(chain->shares, id) != NULL;
+    return map_find(chain->shares, id) != nullptr;
 }
 
 static inline bool toy_has_link(void *context, const struct hash256 *id)
 {
     const struct toy_chain *chain = context;
     const struct toy_share *share = map_find(chain->shares, id);
-    return share != NULL && share->body != NULL;
+    return share != nullptr && share->body != nullptr;
 }
 
 static inline enum found toy_share_bytes(void *context, const struct hash256 *id,
@@ -67,16 +67,16 @@ static inline enum found toy_share_bytes(void *context, const struct hash256 *id
     const struct toy_share *share = map_find(chain->shares, id);
     if (chain->has_hanging_disk)
         return FOUND_LATER;
-    if (share != NULL)
+    if (share != nullptr)
         write_bytes(out, share->bytes, TOY_SIZE);
-    return found_if(share != NULL);
+    return found_if(share != nullptr);
 }
 
 static inline enum found toy_body_bytes(void *context, const struct hash256 *id, struct buffer *out)
 {
     const struct toy_chain *chain = context;
     const struct toy_share *share = map_find(chain->shares, id);
-    if (share == NULL || share->body == NULL)
+    if (share == nullptr || share->body == nullptr)
         return FOUND_NO;
     write_bytes(out, share->body, share->body_size);
     return FOUND_YES;
@@ -95,17 +95,17 @@ static inline struct toy_share *toy_keep(struct toy_chain *chain, const uint8_t 
     crypto_hash_sha256(id.bytes, bytes + 1, CHAIN_HEADER_SIZE);
     crypto_hash_sha256(id.bytes, id.bytes, sizeof id.bytes);
     struct toy_share *share = map_find(chain->shares, &id);
-    if (share == NULL) {
+    if (share == nullptr) {
         share = calloc(1, sizeof *share);
-        if (share == NULL)
+        if (share == nullptr)
             abort();
         share->id = id;
         memcpy(share->bytes, bytes, TOY_SIZE);
         map_set(chain->shares, &id, share);
     }
-    if (body != NULL && share->body == NULL && bytes[1] == 'L') {
+    if (body != nullptr && share->body == nullptr && bytes[1] == 'L') {
         share->body = malloc(body_size);
-        if (share->body == NULL)
+        if (share->body == nullptr)
             abort();
         memcpy(share->body, body, body_size);
         share->body_size = body_size;
@@ -134,7 +134,7 @@ static inline bool toy_is_block(void *context, const struct hash256 *id,
 {
     const struct toy_chain *chain = context;
     const struct toy_share *share = map_find(chain->shares, id);
-    return share != NULL && block->size > 80 && memcmp(share->bytes + 1, block->data, 80) == 0 &&
+    return share != nullptr && block->size > 80 && memcmp(share->bytes + 1, block->data, 80) == 0 &&
            block->data[80] == 'B';
 }
 
@@ -150,7 +150,7 @@ static inline enum chain_copy toy_check_block(void *context, const struct hash25
 static inline enum found toy_awaits_block(void *context, const struct hash256 *id, enum coin coin)
 {
     const struct toy_chain *chain = context;
-    return found_if(map_find(chain->shares, id) != NULL &&
+    return found_if(map_find(chain->shares, id) != nullptr &&
                     !(coin == COIN_AUX && chain->is_aux_unknown));
 }
 
@@ -174,7 +174,7 @@ static inline void toy_chain_init(struct toy_chain *chain, const struct env *env
 static inline void toy_chain_clear(struct toy_chain *chain)
 {
     size_t cursor = 0;
-    for (struct toy_share *share; (share = map_next(chain->shares, &cursor)) != NULL;) {
+    for (struct toy_share *share; (share = map_next(chain->shares, &cursor)) != nullptr;) {
         map_remove_current(chain->shares, cursor);
         free(share->body);
         free(share);
@@ -187,7 +187,7 @@ static inline void toy_tell(struct toy_chain *chain, struct gossip *gossip, bool
                             struct now now)
 {
     const struct toy_share *share = chain->newest;
-    if (share == NULL)
+    if (share == nullptr)
         return;
     struct new_share newest = {.id = share->id,
                                .bytes = share->bytes,
@@ -195,7 +195,7 @@ static inline void toy_tell(struct toy_chain *chain, struct gossip *gossip, bool
                                .body = share->body,
                                .body_size = share->body_size,
                                .is_own = is_own};
-    chain->newest = NULL;
+    chain->newest = nullptr;
     gossip_announce(gossip, &newest, now);
 }
 

@@ -10,12 +10,12 @@ UNIT_TEST(own_share_goes_to_all_even_if_they_choke_us)
     for (uint32_t peer = 4; peer <= 6; peer++)
         give(bench, peer, &(struct peer_message){.type = PEER_CHOKE});
     struct hash256 id = toy_make(bytes, TOY_VALID, false, 1);
-    tell_own(bench, bytes, NULL);
+    tell_own(bench, bytes, nullptr);
     for (uint32_t peer = 1; peer <= 6; peer++)
         assert_true(was_sent(bench, peer, PEER_SHARE, &id));
     assert_int_equal(bench->sent[bench->sent_count - 1].lane, TRANSPORT_LANE_URGENT);
     assert_int_equal(count_sent(bench, 0, PEER_HAVE), 0);
-    tell_own(bench, bytes, NULL); // relayed only once
+    tell_own(bench, bytes, nullptr); // relayed only once
     assert_int_equal(count_sent(bench, 0, PEER_SHARE), 6);
     bench_free(bench);
 }
@@ -71,7 +71,7 @@ UNIT_TEST(young_share_goes_to_all_for_some_steps)
     struct bench *bench = bench_among(10000);
     uint8_t bytes[TOY_SIZE];
     toy_make(bytes, TOY_VALID, false, 1);
-    tell_own(bench, bytes, NULL);
+    tell_own(bench, bytes, nullptr);
     assert_int_equal(bench->sent[0].steps, 2);
     for (uint64_t number = 2; number < 40; number++) { // time passes
         toy_make(bytes, TOY_VALID, false, number);
@@ -110,7 +110,7 @@ UNIT_TEST(small_network_has_no_young_shares)
         struct bench *bench = bench_among(cases[i].population);
         uint8_t bytes[TOY_SIZE];
         toy_make(bytes, TOY_VALID, false, 1);
-        tell_own(bench, bytes, NULL);
+        tell_own(bench, bytes, nullptr);
         assert_int_equal(count_sent(bench, 0, PEER_SHARE), 16);
         assert_int_equal(bench->sent[0].steps, cases[i].steps);
         bench_free(bench);
@@ -524,7 +524,7 @@ UNIT_TEST(quiet_node_hears_nothing_and_blames_nobody)
     for (size_t i = 0; i < 3; i++)
         assert_int_equal(bench->faults[1][i], 0);
     assert_true(gossip_peer(bench->gossip, 2, &view) && view.is_choking_us);
-    bench->chain.newest = toy_keep(&bench->chain, bytes, NULL, 0); // fetched by sync
+    bench->chain.newest = toy_keep(&bench->chain, bytes, nullptr, 0); // fetched by sync
     toy_tell(&bench->chain, bench->gossip, false, toy_now(bench->ms));
     assert_int_equal(bench->sent_count, 1);
     gossip_set_quiet(bench->gossip, false);

@@ -131,7 +131,7 @@ static struct mesh *mesh_new(unsigned nodes_count, uint64_t seed)
         toy_chain_init(&node->chain, &node->env);
         struct gossip_config config = {
             .chain = &node->chain.table,
-            .events = {node, post, blame, note_delivery, note_block, NULL},
+            .events = {node, post, blame, note_delivery, note_block, nullptr},
             .seen_max = 1024};
         node->gossip = gossip_new(&node->env, &config);
         assert_non_null(node->gossip);
@@ -184,10 +184,10 @@ static void join(struct node *a, struct node *b)
 // Inserts the other node into the list of the nearest, ordered by distance.
 static void keep_near(const struct node *node, struct node *near[3], struct node *other)
 {
-    for (unsigned n = 0; n < 3 && other != node && other != NULL; n++) {
+    for (unsigned n = 0; n < 3 && other != node && other != nullptr; n++) {
         if (near[n] == other)
             return;
-        if (near[n] != NULL && latency_ms(node, other) >= latency_ms(node, near[n]))
+        if (near[n] != nullptr && latency_ms(node, other) >= latency_ms(node, near[n]))
             continue;
         struct node *farther = near[n];
         near[n] = other;
@@ -200,11 +200,11 @@ static void join_as_peers_do(struct mesh *mesh)
 {
     for (unsigned i = 0; i < mesh->nodes_count; i++) {
         struct node *node = &mesh->nodes[i];
-        struct node *near[3] = {NULL, NULL, NULL};
+        struct node *near[3] = {nullptr, nullptr, nullptr};
         for (unsigned k = 0; k < 24; k++)
             keep_near(node, near, &mesh->nodes[seeded_below(&mesh->seeded, mesh->nodes_count)]);
         for (unsigned n = 0; n < 3; n++) {
-            if (near[n] != NULL)
+            if (near[n] != nullptr)
                 join(node, near[n]);
             join(node, &mesh->nodes[seeded_below(&mesh->seeded, mesh->nodes_count)]);
         }
@@ -278,7 +278,7 @@ static void mine(struct mesh *mesh, struct node *node)
     mesh->ids[i] = toy_make(bytes, TOY_VALID, false, i);
     mesh->started[i] = mesh->ms;
     node->arrived[i] = mesh->ms;
-    node->chain.newest = toy_keep(&node->chain, bytes, NULL, 0);
+    node->chain.newest = toy_keep(&node->chain, bytes, nullptr, 0);
     toy_tell(&node->chain, node->gossip, true, toy_now(mesh->ms));
 }
 

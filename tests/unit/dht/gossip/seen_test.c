@@ -23,8 +23,8 @@ UNIT_TEST(ring_keeps_the_last_ids_and_finds_them)
                 continue;
             for (size_t k = 0; k <= i; k++) {
                 const struct seen_entry *entry = gossip_seen_find(seen, &ids[k]);
-                assert_int_equal(entry != NULL, k + max > i);
-                assert_true(entry == NULL || entry->sequence == k);
+                assert_int_equal(entry != nullptr, k + max > i);
+                assert_true(entry == nullptr || entry->sequence == k);
             }
         }
         gossip_seen_free(seen);

@@ -56,10 +56,10 @@ static enum found headers_after(void *context, const struct hash256 *wanted,
 {
     static const uint8_t header[CHAIN_HEADER_SIZE] = {5};
     struct library *library = context;
-    assert_true(wanted == NULL || wanted->bytes[0] == 77);
+    assert_true(wanted == nullptr || wanted->bytes[0] == 77);
     library->locator_count = locator->count;
     library->count_max = count_max;
-    library->was_branch = wanted != NULL;
+    library->was_branch = wanted != nullptr;
     for (size_t i = 0; i < count_max; i++)
         write_bytes(out, header, sizeof header);
     return found_if(count_max > 0);

@@ -136,7 +136,7 @@ static void carry(struct line *line)
         line->arrived += peer->has_block;
         if (peer->left <= line->socket_size) {
             shared_bytes_release(peer->held);
-            peer->held = NULL;
+            peer->held = nullptr;
         }
     }
 }

@@ -234,7 +234,7 @@ UNIT_TEST(unknown_copies_do_not_stop_the_fetching_and_are_bounded)
     // once.
     assert_int_equal(wants, 7);
     // The missing object arrived: the share is relayed, but not to peers that have it.
-    bench->chain.newest = toy_keep(&bench->chain, unknown, NULL, 0);
+    bench->chain.newest = toy_keep(&bench->chain, unknown, nullptr, 0);
     size_t sent = bench->sent_count;
     toy_tell(&bench->chain, bench->gossip, false, toy_now(bench->ms));
     run_until(bench, bench->ms);

@@ -86,8 +86,8 @@ UNIT_TEST(knock_key_of_a_private_pool_covers_the_hash_of_its_secret)
     struct membership pool = {.pool_id = {{7}}, .is_private = true, .secret = {9}};
     uint8_t text[11 + 1 + 32 + 32] = "shoal knock\x01\x07";
     struct pair_key key, wanted;
-    crypto_generichash(text + 44, 32, pool.secret, sizeof pool.secret, NULL, 0);
-    crypto_generichash(wanted.bytes, sizeof wanted.bytes, text, sizeof text, NULL, 0);
+    crypto_generichash(text + 44, 32, pool.secret, sizeof pool.secret, nullptr, 0);
+    crypto_generichash(wanted.bytes, sizeof wanted.bytes, text, sizeof text, nullptr, 0);
     knock_key_derive(&pool, &key);
     assert_memory_equal(key.bytes, wanted.bytes, sizeof key.bytes);
 }

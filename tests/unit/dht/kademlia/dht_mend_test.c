@@ -123,5 +123,5 @@ UNIT_TEST(own_record_is_of_time_after_the_clock_jumped)
 int main(void)
 {
     crypto_model_use(true);
-    return unit_run("tests", NULL);
+    return unit_run("tests", nullptr);
 }

@@ -392,7 +392,7 @@ UNIT_TEST(stolen_record_enters_no_table)
     toynet_run(toynet, 1500);
     assert_int_equal(stats_of(node).refused_record, 1);
     assert_int_equal(stats_of(node).nodes_ipv4, 0);
-    thief->robs = NULL; // with its own record, it is accepted
+    thief->robs = nullptr; // with its own record, it is accepted
     toynet_run(toynet, 3000);
     assert_int_equal(stats_of(node).nodes_ipv4, 1);
     toynet_free(toynet);
@@ -447,5 +447,5 @@ UNIT_TEST(same_seed_gives_the_same_trace)
 int main(void)
 {
     crypto_model_use(true);
-    return unit_run("tests", NULL);
+    return unit_run("tests", nullptr);
 }

@@ -42,7 +42,7 @@ static unsigned count_next(struct lookup *lookup)
 static void answer(struct lookup *lookup, unsigned path, unsigned distance)
 {
     struct contact contact = make_contact(distance);
-    lookup_answered(lookup, path, &contact, NULL, 0);
+    lookup_answered(lookup, path, &contact, nullptr, 0);
 }
 
 UNIT_TEST(three_are_asked_at_a_time_nearest_first)

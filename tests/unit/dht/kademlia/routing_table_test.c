@@ -53,7 +53,7 @@ static enum routing_result add_inbound(struct routing_table *table, struct conta
 
 static bool holds(const struct routing_table *table, struct contact contact)
 {
-    return routing_table_find(table, &contact.id) != NULL;
+    return routing_table_find(table, &contact.id) != nullptr;
 }
 
 UNIT_TEST(buckets_hold_64_then_32_then_16_nodes)
@@ -289,7 +289,7 @@ static size_t fill(struct routing_table *table, struct seeded *seeded, struct ha
         contact.endpoint.address = ip_v4(ipv4);
         add(table, contact, 0);
     }
-    for (const struct routing_node *node; (node = routing_table_next(table, &cursor)) != NULL;)
+    for (const struct routing_node *node; (node = routing_table_next(table, &cursor)) != nullptr;)
         ids[count++] = node->contact.id.hash;
     assert_int_equal(count, routing_table_count(table));
     return count;

@@ -27,7 +27,7 @@ static inline void loans_trust_all(const struct loans *loans)
 // outbound_max: of the borrower; 0 for the default.
 static inline struct loans loans_open(size_t lenders, size_t outbound_max)
 {
-    struct loans loans = {toy_loans_new(lenders), lenders, NULL, NULL};
+    struct loans loans = {toy_loans_new(lenders), lenders, nullptr, nullptr};
     for (size_t i = 0; i < lenders; i++) {
         struct toy_party *lender = toy_party_add(loans.toynet);
         lender->node->config.public_ipv4 = lender->node->endpoint;
@@ -53,7 +53,7 @@ static inline void loans_close(struct loans *loans)
         struct network_peer_view view;
         assert_int_equal(node->banned, 0);
         for (uint32_t at = 0;
-             node->network != NULL && network_next_peer(node->network, &at, &view);)
+             node->network != nullptr && network_next_peer(node->network, &at, &view);)
             assert_int_equal(view.peer.score, 0);
     }
     toy_loans_free(loans->toynet);

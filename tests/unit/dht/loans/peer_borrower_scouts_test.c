@@ -3,11 +3,11 @@
 #include "tests/support/unit.h"
 #include "tests/unit/dht/loans/fixture.h"
 
-// named: NULL for no lender.
+// named: nullptr for no lender.
 static void scout(const struct loans *loans, const struct toy_party *named)
 {
     struct loan_trust trust = {.allows_empty_blocks = true};
-    if (named != NULL)
+    if (named != nullptr)
         trust.named[trust.named_count++] = named->node->identity.id;
     network_trust(loans->borrower->node->network, &trust);
 }
@@ -30,7 +30,7 @@ static struct net_attacker *add_peer(const struct loans *loans)
 UNIT_TEST(every_stranger_is_asked_and_none_lends)
 {
     struct loans loans = loans_open(3, 0);
-    scout(&loans, NULL);
+    scout(&loans, nullptr);
     loans_borrow(&loans, TRIP_MS);
     lend_as(add_peer(&loans), 0);
     assert_int_equal(loans.borrower->tips, 4);
@@ -46,7 +46,7 @@ UNIT_TEST(scout_that_stalls_its_headers_delays_no_other)
 {
     struct loans loans = loans_open(2, 0);
     struct toy_party *slow = toy_party(loans.toynet, 0);
-    scout(&loans, NULL);
+    scout(&loans, nullptr);
     loans_borrow(&loans, TRIP_MS);
     loans_move(slow, 100);
     while (loans.borrower->height == 0)
@@ -84,7 +84,7 @@ UNIT_TEST(block_is_repeated_often_only_to_peers_that_stay_on_its_prev)
     struct network *network = loans.borrower->node->network;
     struct loan_offer offer = {.id = {{1}}, .block = {bytes, sizeof bytes}};
     sha256d_80(bytes, &offer.prev); // the toy header of height 0
-    scout(&loans, NULL);
+    scout(&loans, nullptr);
     network_offer_block(network, &offer);
     loans_borrow(&loans, 5 * LOAN_OFFER_MS + SOON_MS * 2);
     assert_int_equal(sent_by(loans.borrower, PEER_EMPTY_BLOCK), 6);
@@ -103,7 +103,7 @@ UNIT_TEST(later_peer_gets_each_block_and_its_share_only_once)
     const struct bytes_view some = {bytes, sizeof bytes};
     struct loans loans = loans_open(0, 0);
     struct network *network = loans.borrower->node->network;
-    scout(&loans, NULL);
+    scout(&loans, nullptr);
     network_offer_block(network, &(struct loan_offer){.id = {{1}}, .block = some});
     network_offer_block(network, &(struct loan_offer){.id = {{2}}, .block = some, .share = some});
     loans_borrow(&loans, 60000);

@@ -41,7 +41,7 @@ UNIT_TEST(each_coin_has_its_own_lender)
 {
     struct loans loans = loans_open(4, 0);
     struct toy_party *lender = toy_party(loans.toynet, 2);
-    network_lend(lender->node->network, COIN_OWN, NULL);
+    network_lend(lender->node->network, COIN_OWN, nullptr);
     toy_lend(lender, COIN_AUX, (struct toy_template){});
     network_borrow(loans.borrower->node->network, COIN_AUX, true);
     loans_borrow(&loans, 2 * TRIP_MS); // a refusal costs one round trip
@@ -75,7 +75,7 @@ UNIT_TEST(only_lender_is_kept_and_found_again)
     struct toy_party *lender = toy_party(loans.toynet, 0);
     loans_borrow(&loans, 3 * LOAN_ROTATE_MS);
     assert_int_equal(loans.own->templates, 1);
-    network_lend(lender->node->network, COIN_OWN, NULL);
+    network_lend(lender->node->network, COIN_OWN, nullptr);
     net_run(loans.toynet, TRIP_MS);
     assert_int_equal(loans.own->ends[0][LOAN_END_WITHDRAWN], 1);
     uint64_t requests = sent_by(loans.borrower, PEER_BORROW);
@@ -319,7 +319,7 @@ UNIT_TEST(borrower_dials_more_peers_if_none_lends)
     assert_int_equal(loans.borrower->node->peers, 1);
     for (size_t i = 0; i < loans.lenders; i++) {
         if (net_connections_between(loans.borrower->node, &loans.toynet->nodes[i]) > 0)
-            network_lend(loans.toynet->nodes[i].network, COIN_OWN, NULL);
+            network_lend(loans.toynet->nodes[i].network, COIN_OWN, nullptr);
     }
     loans_borrow(&loans, SOON_MS);
     assert_int_equal(loans.own->lender, TOY_NO_LENDER);

@@ -102,7 +102,7 @@ static void begin(struct rig *rig, enum mainline_scope scope)
             is_public ? public_endpoint(i) : endpoint_at("127.0.0.1", (uint16_t)(7000 + i));
         mainline_model_add(&rig->model, &at, MODEL_HONEST, is_public);
     }
-    mainline_model_aim(&rig->model, NULL, 0);
+    mainline_model_aim(&rig->model, nullptr, 0);
     start(rig);
 }
 
@@ -246,7 +246,7 @@ UNIT_TEST(searching_node_follows_new_blocks_with_few_rounds)
     assert_int_equal(count_announced(&rig, &blocks[2]), 16);
     uint64_t rounds = stats_of(&rig).rounds;
     for (size_t i = 0; i < 60; i++) {
-        mainline_set_block(rig.mainline, &blocks[i % 2], NULL, rig.now);
+        mainline_set_block(rig.mainline, &blocks[i % 2], nullptr, rig.now);
         run_until(&rig, rig.now.mono.ms + SECOND);
     }
     assert_int_equal(stats_of(&rig).rounds, rounds + 2);
@@ -528,7 +528,7 @@ UNIT_TEST(nodes_without_a_common_block_meet_under_the_fixed_key)
         run_until(&rig, HOUR);
         rig.own = endpoint_at("40.0.0.1", 8400);
         restart(&rig);
-        mainline_set_block(rig.mainline, &blocks[2], NULL, rig.now);
+        mainline_set_block(rig.mainline, &blocks[2], nullptr, rig.now);
         run_until(&rig, HOUR);
         assert_true(endpoint_equal(&rig.knocked, &member));
         end(&rig);
@@ -681,7 +681,7 @@ UNIT_TEST(daily_traffic_is_at_most_twice_that_without_the_fixed_key)
         struct rig rig;
         begin(&rig, MAINLINE_PUBLIC);
         if (cases[i].has_only_anchor)
-            mainline_set_block(rig.mainline, &blocks[1], NULL, rig.now);
+            mainline_set_block(rig.mainline, &blocks[1], nullptr, rig.now);
         for (int64_t minute = 0; minute < 24 * 60; minute++) {
             if (minute == 700 && !cases[i].has_only_anchor)
                 mainline_set_block(rig.mainline, &blocks[2], &blocks[1], rig.now);

@@ -75,7 +75,7 @@ static void call_from(struct net_node *node, const char *address)
 {
     struct endpoint from = {.port = 50000};
     assert_true(ip_parse(address, &from.address));
-    net_attacker_hello(net_attack(node, NULL, &from), NULL);
+    net_attacker_hello(net_attack(node, nullptr, &from), nullptr);
 }
 
 UNIT_TEST(peer_in_the_same_home_confirms_nothing)
@@ -174,7 +174,7 @@ UNIT_TEST(only_a_greeted_caller_of_the_same_family_replaces_a_dial_back)
     struct net_node *node = &toynet->nodes[0];
     net_run(toynet, MINUTE_MS - 2000); // until shortly before the first check
     call_from(node, "2a01:4f8:2:2::6");
-    net_attack(node, NULL, NULL);
+    net_attack(node, nullptr, nullptr);
     net_run(toynet, 2000);
     assert_int_equal(network_reach(node->network), NETWORK_UNCONFIRMED);
     network_toynet_free(toynet);

@@ -48,15 +48,16 @@ UNIT_TEST(it_takes_three_peers_to_raise_an_alarm)
     struct peer_message hello = {.type = PEER_HELLO, .version = PEER_VERSION};
     hello.time = (uint32_t)wall_seconds(toynet->now.wall) + WRONG / 1000;
     for (unsigned i = 0; i < 2; i++) {
-        net_attacker_say(net_attack(node, NULL, NULL), &hello);
+        net_attacker_say(net_attack(node, nullptr, nullptr), &hello);
         assert_int_equal(ahead_ms(node), 0);
         assert_true(network_clock_hint_ms(node->network, false, net_now(node)) < 0);
     }
     struct peer_message honest = hello;
     honest.time -= WRONG / 1000;
-    net_attacker_say(net_attack(node, NULL, NULL), &honest); // two are a majority of three voters
+    net_attacker_say(net_attack(node, nullptr, nullptr),
+                     &honest); // two are a majority of three voters
     assert_int_equal(ahead_ms(node), 0);
-    net_attacker_say(net_attack(node, NULL, NULL), &hello);
+    net_attacker_say(net_attack(node, nullptr, nullptr), &hello);
     assert_in_range(-ahead_ms(node), WRONG - 2000, WRONG + 2000);
     network_toynet_free(toynet);
 }
@@ -64,7 +65,7 @@ UNIT_TEST(it_takes_three_peers_to_raise_an_alarm)
 static int64_t lead_after_hello(struct net_node *node, uint32_t time)
 {
     const struct peer_message hello = {.type = PEER_HELLO, .version = PEER_VERSION, .time = time};
-    net_attacker_say(net_attack(node, NULL, NULL), &hello);
+    net_attacker_say(net_attack(node, nullptr, nullptr), &hello);
     return network_clock_lead_s(node->network, net_now(node));
 }
 
@@ -132,7 +133,7 @@ UNIT_TEST(strangers_who_come_cannot_raise_an_alarm)
     struct peer_message hello = {.type = PEER_HELLO, .version = PEER_VERSION};
     hello.time = (uint32_t)wall_seconds(toynet->now.wall) + WRONG / 1000;
     for (unsigned i = 0; i < LIARS; i++)
-        net_attacker_say(net_attack(node, NULL, NULL), &hello);
+        net_attacker_say(net_attack(node, nullptr, nullptr), &hello);
     net_run(toynet, 1000);
     assert_true(stats_of(node).inbound >= LIARS);
     assert_int_equal(ahead_ms(node), 0);
@@ -144,7 +145,7 @@ UNIT_TEST(peer_that_reports_no_time_has_no_vote)
     struct network_toynet *toynet = lonely_toynet(35);
     struct net_node *node = &toynet->nodes[0];
     const struct peer_message hello = {.type = PEER_HELLO, .version = PEER_VERSION};
-    net_attacker_say(net_attack(node, NULL, NULL), &hello);
+    net_attacker_say(net_attack(node, nullptr, nullptr), &hello);
     assert_int_equal(node->peers, 1);
     assert_int_equal(network_clock_hint_ms(node->network, false, net_now(node)), 0);
     network_toynet_free(toynet);
@@ -168,7 +169,7 @@ UNIT_TEST(alarm_ends_when_fewer_than_three_votes_are_left)
     struct peer_message hello = {.type = PEER_HELLO, .version = PEER_VERSION};
     hello.time = (uint32_t)wall_seconds(toynet->now.wall) + WRONG / 1000;
     for (unsigned i = 0; i < 3; i++)
-        net_attacker_say(net_attack(node, NULL, NULL), &hello);
+        net_attacker_say(net_attack(node, nullptr, nullptr), &hello);
     const struct now now = net_now(node);
     int64_t of_three_ms = network_clock_ahead_ms(node->network, now);
     node->network->summaries[0].stream->has_clock = false;

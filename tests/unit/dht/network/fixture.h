@@ -25,8 +25,8 @@ static inline struct network_toynet *lonely_toynet(uint64_t seed)
 
 static inline struct net_attacker *greeted(struct net_node *victim)
 {
-    struct net_attacker *attacker = net_attack(victim, NULL, NULL);
-    net_attacker_hello(attacker, NULL);
+    struct net_attacker *attacker = net_attack(victim, nullptr, nullptr);
+    net_attacker_hello(attacker, nullptr);
     assert_true(attacker->is_open);
     assert_false(attacker->is_closed);
     return attacker;

@@ -146,7 +146,7 @@ UNIT_TEST(attack_does_not_delay_others)
         for (unsigned k = 0; k < 100 && !attacker->is_closed; k++)
             net_attacker_send(attacker, UNKNOWN_TYPE, garbage, sizeof garbage);
         if (attacker->is_closed)
-            attacker = net_attack(victim, NULL, NULL);
+            attacker = net_attack(victim, nullptr, nullptr);
         struct hash256 id = net_mine(&toynet->nodes[i % 4], false);
         net_run(toynet, 200);
         assert_int_equal(net_count_having(toynet, &id), 4);

@@ -17,12 +17,12 @@ UNIT_TEST(stranger_gets_silence)
 
     struct membership other = node->membership;
     other.secret[5] ^= 1;
-    struct net_attacker *wrong_secret = net_attack(node, &other, NULL);
-    struct net_attacker *no_secret = net_attack(node, &toynet->membership, NULL);
+    struct net_attacker *wrong_secret = net_attack(node, &other, nullptr);
+    struct net_attacker *no_secret = net_attack(node, &toynet->membership, nullptr);
     other = node->membership;
     other.pool_id.bytes[0] ^= 1;
-    struct net_attacker *other_pool = net_attack(node, &other, NULL);
-    struct net_attacker *member = net_attack(node, &node->membership, NULL);
+    struct net_attacker *other_pool = net_attack(node, &other, nullptr);
+    struct net_attacker *member = net_attack(node, &node->membership, nullptr);
     assert_true(wrong_secret->is_closed && no_secret->is_closed && other_pool->is_closed);
     assert_int_equal(node->strangers, 3);
     assert_int_equal(wrong_secret->bytes_to_us, 0);
@@ -52,13 +52,13 @@ UNIT_TEST(malformed_message_bans)
     assert_int_equal(stats_of(node).bans, 1);
     // Its address is refused at accept; another address is not.
     uint64_t refused = stats_of(node).refused;
-    struct net_attacker *again = net_attack(node, NULL, &attacker->endpoint);
+    struct net_attacker *again = net_attack(node, nullptr, &attacker->endpoint);
     assert_int_equal(again->stream, 0);
     assert_int_equal(stats_of(node).refused, refused + 1);
     greeted(node);
     // The ban ends.
     net_run(toynet, PEERS_BAN_MIN_MS + 1000);
-    again = net_attack(node, NULL, &attacker->endpoint);
+    again = net_attack(node, nullptr, &attacker->endpoint);
     assert_true(again->is_open);
     network_toynet_free(toynet);
 }
@@ -68,7 +68,7 @@ UNIT_TEST(speaking_before_hello_bans)
     struct network_toynet *toynet = lonely_toynet(3);
     struct net_node *node = &toynet->nodes[0];
     static const struct peer_message choke = {.type = PEER_CHOKE};
-    struct net_attacker *attacker = net_attack(node, NULL, NULL);
+    struct net_attacker *attacker = net_attack(node, nullptr, nullptr);
     assert_true(attacker->is_open);
     assert_int_equal(attacker->messages[PEER_HELLO], 1);
     assert_int_equal(attacker->messages[PEER_PEERS], 1);
@@ -148,7 +148,7 @@ UNIT_TEST(invalid_shares_ban)
 UNIT_TEST(who_says_no_hello_leaves)
 {
     struct network_toynet *toynet = lonely_toynet(12);
-    struct net_attacker *attacker = net_attack(&toynet->nodes[0], NULL, NULL);
+    struct net_attacker *attacker = net_attack(&toynet->nodes[0], nullptr, nullptr);
     assert_true(attacker->is_open);
     net_run(toynet, 9000);
     assert_false(attacker->is_closed);

@@ -309,7 +309,7 @@ UNIT_TEST(node_joins_through_a_seed_that_has_no_slot_for_its_exit)
     struct network_toynet *toynet = pool_of(3);
     const struct endpoint exit = {exit_address, 50000};
     for (unsigned i = 0; i < 6; i++) {
-        net_attacker_hello(net_attack(&toynet->nodes[0], NULL, &exit), NULL);
+        net_attacker_hello(net_attack(&toynet->nodes[0], nullptr, &exit), nullptr);
         net_run(toynet, 2000);
     }
     struct net_node *node = add_proxied(toynet);
@@ -327,14 +327,14 @@ UNIT_TEST(ban_of_one_node_leaves_the_others_of_its_exit)
     const struct endpoint exit = {exit_address, 50000};
     net_start(honest);
     net_run(toynet, 5000);
-    net_attacker_send(net_attack(victim, NULL, &exit), PEER_HELLO, "x", 1);
+    net_attacker_send(net_attack(victim, nullptr, &exit), PEER_HELLO, "x", 1);
     assert_int_equal(victim->banned, 1);
     struct hash256 share = net_mine(honest, true);
     net_run(toynet, MINUTE_MS);
     assert_int_equal(honest->closed, 0);
     assert_int_equal(net_count_having(toynet, &share), 2);
 
-    assert_true(net_attack(victim, NULL, &exit)->is_closed);
+    assert_true(net_attack(victim, nullptr, &exit)->is_closed);
     assert_int_equal(victim->opened, 1);
     net_stop(honest);
     net_start(honest);
@@ -381,5 +381,5 @@ UNIT_TEST(knock_that_overtakes_a_dial_to_its_seed_leaves_one_connection)
 int main(void)
 {
     crypto_model_use(true);
-    return unit_run("tests", NULL);
+    return unit_run("tests", nullptr);
 }

@@ -142,7 +142,7 @@ UNIT_TEST(newcomer_gets_in_among_slow_strangers)
         net_run(toynet, 15);
     }
     assert_in_range(stats_of(node).half_open, HALF_OPEN_MAX - 10, HALF_OPEN_MAX);
-    struct net_attacker *newcomer = net_attack(node, NULL, NULL);
+    struct net_attacker *newcomer = net_attack(node, nullptr, nullptr);
     assert_true(newcomer->is_open);
     assert_true(stats_of(node).half_open <= HALF_OPEN_MAX);
     network_toynet_free(toynet);
@@ -159,7 +159,7 @@ UNIT_TEST(node_that_starts_in_a_crowd_of_liars_follows_whom_it_called)
     for (unsigned i = 0; i < 10; i++) {
         struct chain_tip tip = {.id = {{(uint8_t)(i + 1)}}, .height = 1000};
         tip.work = u256_from_u64(1000000 + i);
-        net_attacker_hello(net_attack(node, NULL, NULL), &tip);
+        net_attacker_hello(net_attack(node, nullptr, nullptr), &tip);
     }
     net_run(toynet, 30000);
     assert_int_equal(node->chain.tip.height, 100);
@@ -227,7 +227,7 @@ UNIT_TEST(nodes_that_an_older_version_saved_meet_again)
         struct net_node *node = &toynet->nodes[i];
         size_t size = node->saved_size - CHECKSUM_SIZE - OWN_ADDRESSES_SIZE;
         node->saved[0] = 1;
-        crypto_generichash(node->saved + size, CHECKSUM_SIZE, node->saved, size, NULL, 0);
+        crypto_generichash(node->saved + size, CHECKSUM_SIZE, node->saved, size, nullptr, 0);
         node->config.saved = node->saved;
         node->config.saved_size = size + CHECKSUM_SIZE;
         net_start(node);
@@ -241,5 +241,5 @@ UNIT_TEST(nodes_that_an_older_version_saved_meet_again)
 int main(void)
 {
     crypto_model_use(true);
-    return unit_run("tests", NULL);
+    return unit_run("tests", nullptr);
 }

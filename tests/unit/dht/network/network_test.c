@@ -123,8 +123,8 @@ UNIT_TEST(peers_are_told_the_tip_but_not_too_often)
     toynet->is_crowded = true;
     net_fill(toynet, 2);
     net_run(toynet, 20000);
-    struct net_attacker *peer = net_attack(&toynet->nodes[0], NULL, NULL);
-    net_attacker_hello(peer, NULL);
+    struct net_attacker *peer = net_attack(&toynet->nodes[0], nullptr, nullptr);
+    net_attacker_hello(peer, nullptr);
     net_run(toynet, 11000);
     unsigned before = peer->messages[PEER_HELLO];
     assert_int_equal(before, 1);
@@ -432,8 +432,8 @@ UNIT_TEST(idle_peer_is_cheap)
     net_run(toynet, 20000);
     size_t before = stats_of(node).memory;
     for (size_t i = 0; i < 40; i++) {
-        struct net_attacker *peer = net_attack(node, NULL, NULL);
-        net_attacker_hello(peer, NULL);
+        struct net_attacker *peer = net_attack(node, nullptr, nullptr);
+        net_attacker_hello(peer, nullptr);
         assert_true(peer->is_open);
         net_run(toynet, 1000);
     }
@@ -455,7 +455,7 @@ static size_t records_kept(bool are_entry_points)
         node->config.public_ipv4 = node->endpoint;
         node->config.is_entry_point = are_entry_points;
         net_start(node);
-        network_set_topic_block(node->network, &block, NULL);
+        network_set_topic_block(node->network, &block, nullptr);
         net_run(toynet, 100);
     }
     net_run(toynet, 60000);

@@ -12,9 +12,9 @@ static struct ip ip_of(const char *text)
 static bool is_outside(struct net_node *node, struct ip address)
 {
     const struct ip local[] = {ip_of("192.168.1.5"), ip_of("80.1.1.1"), ip_of("2a02:1:2:300::5")};
-    struct net_attacker *peer = net_attack(node, NULL, &(struct endpoint){address, 8400});
+    struct net_attacker *peer = net_attack(node, nullptr, &(struct endpoint){address, 8400});
     assert_false(network_has_outside_peer(node->network, local, 3)); // before its HELLO
-    net_attacker_hello(peer, NULL);
+    net_attacker_hello(peer, nullptr);
     assert_int_equal(node->peers, 1);
     bool result = network_has_outside_peer(node->network, local, 3);
     net_attacker_leave(peer);
@@ -44,7 +44,7 @@ UNIT_TEST(address_of_the_own_router_is_inside_even_if_it_is_not_reachable)
     node->is_closed_in = true;
     net_start(node);
     net_run(toynet, 10000);
-    assert_true(network_has_outside_peer(node->network, NULL, 0));
+    assert_true(network_has_outside_peer(node->network, nullptr, 0));
     net_stop(&toynet->nodes[0]);
     net_run(toynet, 3600000);
     assert_false(is_outside(node, node->endpoint.address));

@@ -72,7 +72,7 @@ static struct rig *begin(enum model_role role)
         const struct endpoint endpoint = public_endpoint(5000 + i);
         mainline_model_add(&rig->model, &endpoint, role, true);
     }
-    mainline_model_aim(&rig->model, NULL, 0);
+    mainline_model_aim(&rig->model, nullptr, 0);
     return rig;
 }
 
@@ -102,7 +102,7 @@ static struct net_node *add(struct rig *rig, bool is_reachable)
 static struct net_node *start(struct net_node *node)
 {
     node->network = network_new(&node->toynet->env, &node->config, net_now(node));
-    network_set_topic_block(node->network, &block, NULL);
+    network_set_topic_block(node->network, &block, nullptr);
     return node;
 }
 

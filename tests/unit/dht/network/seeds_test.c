@@ -75,5 +75,5 @@ UNIT_TEST(seed_whose_record_has_its_new_address_is_followed)
 int main(void)
 {
     crypto_model_use(true);
-    return unit_run("tests", NULL);
+    return unit_run("tests", nullptr);
 }

@@ -46,7 +46,7 @@ static void join(struct rig *rig, size_t count, uint32_t height)
 static void replace_peers(struct rig *rig, uint32_t height)
 {
     for (size_t i = 1; i < rig->toynet->nodes_count; i++) {
-        if (rig->toynet->nodes[i].network != NULL)
+        if (rig->toynet->nodes[i].network != nullptr)
             net_stop(&rig->toynet->nodes[i]);
     }
     join(rig, 3, height);

@@ -24,7 +24,7 @@ static struct net_node *node_that_called(struct network_toynet *toynet, size_t c
         if (stats_of(&toynet->nodes[i]).outbound >= count)
             return &toynet->nodes[i];
     }
-    return NULL;
+    return nullptr;
 }
 
 static void mine(struct net_node *node, struct hash256 ids[PEER_GET_IDS_MAX])
@@ -110,7 +110,7 @@ UNIT_TEST(who_asks_rarely_is_answered_first)
     struct net_node *node = &toynet->nodes[0];
     struct hash256 ids[PEER_GET_IDS_MAX];
     struct fetcher crowd[CROWD] = {};
-    struct net_attacker *rare = NULL;
+    struct net_attacker *rare = nullptr;
     mine(node, ids);
     for (size_t i = 0; i < CROWD; i++) {
         crowd[i].attacker = greeted(node);
@@ -231,5 +231,5 @@ UNIT_TEST(proven_work_is_seen_when_the_disk_answers)
 int main(void)
 {
     crypto_model_use(true);
-    return unit_run("tests", NULL);
+    return unit_run("tests", nullptr);
 }

@@ -24,7 +24,7 @@ UNIT_TEST(ban_lasts_ten_minutes_by_address_and_by_identity)
 {
     struct pool pool;
     uint32_t evicted = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     struct endpoint there = host(20, 1, 1, 1);
     struct endpoint neighbour = host(20, 1, 1, 2);
     struct node_id id = id_of(1);
@@ -32,8 +32,8 @@ UNIT_TEST(ban_lasts_ten_minutes_by_address_and_by_identity)
     assert_int_equal(ban_ms(&pool, 1, there), PEERS_BAN_MIN_MS);
     assert_true(peers_is_banned(pool.peers, &there.address, pool.now));
     assert_false(peers_is_banned(pool.peers, &neighbour.address, pool.now));
-    assert_true(peers_is_banned_node(pool.peers, &id, NULL, pool.now));
-    assert_true(peers_is_banned_node(pool.peers, NULL, &key, pool.now));
+    assert_true(peers_is_banned_node(pool.peers, &id, nullptr, pool.now));
+    assert_true(peers_is_banned_node(pool.peers, nullptr, &key, pool.now));
     assert_int_equal(call_us(&pool, 2, there, &evicted), PEERS_BANNED);
     assert_int_equal(call_us(&pool, 1, neighbour, &evicted), PEERS_BANNED);
     pool_wait(&pool, PEERS_BAN_MIN_MS - 1);
@@ -48,7 +48,7 @@ UNIT_TEST(ban_spares_the_nodes_that_were_connected_from_its_address)
 {
     struct pool pool;
     uint32_t evicted = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     struct endpoint exit = host(20, 1, 1, 1), other_exit = host(20, 2, 1, 1);
     assert_int_equal(call_us(&pool, 2, exit, &evicted), PEERS_ADMITTED);
     uint32_t honest = pool.last_peer;
@@ -76,7 +76,7 @@ UNIT_TEST(attacker_has_one_try_for_each_connection_that_it_had_before_the_ban)
     struct pool pool;
     uint32_t evicted = 0;
     unsigned connected = 0, tries = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     struct endpoint exit = host(20, 1, 1, 1);
     while (call_us(&pool, connected + 1, exit, &evicted) == PEERS_ADMITTED)
         connected++;
@@ -99,7 +99,7 @@ UNIT_TEST(attacker_has_one_try_for_each_connection_that_it_had_before_the_ban)
 UNIT_TEST(ipv6_is_banned_by_64)
 {
     struct pool pool;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     ban_ms(&pool, 1, host6(1, 1, 1, 1));
     struct endpoint same = host6(1, 1, 1, 77);
     struct endpoint other = host6(1, 1, 2, 1);
@@ -111,7 +111,7 @@ UNIT_TEST(ipv6_is_banned_by_64)
 UNIT_TEST(bans_double_up_to_a_day_and_are_forgotten_after_two_clean_ones)
 {
     struct pool pool;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     struct endpoint there = host(20, 1, 1, 1);
     int64_t expected = PEERS_BAN_MIN_MS;
     for (unsigned i = 0; i < 12; i++) {
@@ -141,7 +141,7 @@ UNIT_TEST(crowded_pool_bans_by_identity_only)
     assert_false(peers_is_banned(pool.peers, &there.address, pool.now));
     assert_int_equal(call_us(&pool, 2, there, &evicted), PEERS_ADMITTED);
     assert_int_equal(call_us(&pool, 1, there, &evicted), PEERS_BANNED);
-    assert_true(peers_is_banned_node(pool.peers, NULL, &key, pool.now));
+    assert_true(peers_is_banned_node(pool.peers, nullptr, &key, pool.now));
     // The operator's ban applies all the same.
     peers_ban(pool.peers, &there.address, 1000, pool.now);
     assert_true(peers_is_banned(pool.peers, &there.address, pool.now));
@@ -192,7 +192,7 @@ UNIT_TEST(score_halves_each_ten_minutes)
 {
     struct pool pool;
     uint32_t evicted;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     call_us(&pool, 1, apart(1), &evicted);
     assert_false(peers_fault(pool.peers, 1, 99, pool.now));
     pool_wait(&pool, PEERS_SCORE_HALF_MS - 1);
@@ -216,7 +216,7 @@ UNIT_TEST(huge_faults_do_not_overflow)
 {
     struct pool pool;
     uint32_t evicted;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     call_us(&pool, 1, apart(1), &evicted);
     assert_false(peers_fault(pool.peers, 1, 99, pool.now));
     assert_true(peers_fault(pool.peers, 1, UINT32_MAX, pool.now));
@@ -227,7 +227,7 @@ UNIT_TEST(reconnecting_does_not_reset_the_score)
 {
     struct pool pool;
     uint32_t evicted;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     call_us(&pool, 1, host(20, 1, 1, 1), &evicted);
     assert_false(peers_fault(pool.peers, 1, 80, pool.now));
     peers_closed(pool.peers, 1, pool.now);
@@ -250,7 +250,7 @@ UNIT_TEST(banned_nodes_leave_the_book_and_are_not_heard)
 {
     struct pool pool;
     struct peers_dial dial;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_many(&pool, 1, 3);
     ban_ms(&pool, 1, host(77, 1, 1, 1)); // the same identity from another address
     assert_int_equal(peers_book_count(pool.peers), 2);
@@ -273,7 +273,7 @@ UNIT_TEST(table_of_bans_is_bounded_and_the_first_to_end_goes)
     struct ip address;
     struct mono_time until;
     size_t count = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     for (unsigned i = 0; i <= PEERS_BANS_MAX; i++) {
         address = host(20, (uint8_t)(i >> 8), (uint8_t)i, 1).address;
         // Ban number 100 ends first.

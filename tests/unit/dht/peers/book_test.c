@@ -7,7 +7,7 @@ UNIT_TEST(newest_record_holds)
 {
     struct pool pool;
     struct peers_dial dial;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     assert_true(hear(&pool, 1, 5, host(20, 1, 1, 1)));
     assert_true(hear(&pool, 1, 5, host(20, 1, 1, 1)));
     assert_false(hear(&pool, 1, 4, host(20, 2, 1, 1)));
@@ -34,7 +34,7 @@ UNIT_TEST(expired_record_leaves)
 {
     struct pool pool;
     struct peers_dial dial;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_many(&pool, 1, 2);
     struct node_record old = record_of(&pool, 3, 1, apart(3));
     pool_wait(&pool, RECORD_LIFETIME_SECONDS * 1000 - 1);
@@ -51,7 +51,7 @@ UNIT_TEST(expired_record_leaves)
 UNIT_TEST(node_that_has_no_endpoint_any_more_leaves)
 {
     struct pool pool;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_many(&pool, 1, 1);
     struct node_record record = record_of(&pool, 1, 2, apart(1));
     record.flags = 0;
@@ -65,7 +65,7 @@ UNIT_TEST(neighbourhoods_are_bounded)
 {
     struct pool pool;
     unsigned taken = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     for (unsigned n = 0; n < 250; n++)
         taken += hear(&pool, n, 1, host(20, 1, 1, (uint8_t)n));
     assert_int_equal(taken, PEERS_BOOK_NEAR_MAX);
@@ -96,7 +96,7 @@ UNIT_TEST(full_book_gives_up_strangers_of_its_largest_network)
 {
     struct pool pool;
     unsigned count = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     // 16 networks of 64 nodes fill the book.
     for (unsigned n = 0; n < PEERS_BOOK_MAX; n++)
         count += hear(&pool, n, 1, host(20, (uint8_t)(n / 64), (uint8_t)(n % 64), 1));
@@ -117,7 +117,7 @@ UNIT_TEST(failing_nodes_give_way)
 {
     struct pool pool;
     struct peers_dial dial;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     for (unsigned n = 0; n < PEERS_BOOK_NEAR_MAX; n++)
         assert_true(hear(&pool, n, 1, host(20, 1, 1, (uint8_t)n)));
     assert_false(hear(&pool, 100, 1, host(20, 1, 1, 100)));
@@ -136,7 +136,7 @@ UNIT_TEST(full_book_gives_up_who_fails_before_all_others)
 {
     struct pool pool;
     struct peers_dial dial;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_many(&pool, 0, PEERS_BOOK_MAX);
     for (unsigned failures = 0; failures < 3; failures++) {
         // No network has more nodes than that of the new one would have.
@@ -154,7 +154,7 @@ UNIT_TEST(sample_is_random_bounded_and_well_formed)
 {
     struct pool pool;
     unsigned seen[40] = {};
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_many(&pool, 0, 40);
     struct buffer out = buffer_init(1 << 20);
     for (unsigned round = 0; round < 50; round++) {
@@ -195,7 +195,7 @@ UNIT_TEST(private_addresses_are_neither_dialled_nor_told)
 {
     struct pool pool;
     struct peers_dial dial;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     assert_false(hear(&pool, 1, 1, host(192, 168, 1, 1)));
     assert_false(hear(&pool, 1, 1, host(127, 0, 0, 1)));
     struct node_record both = record_of(&pool, 2, 1, host(10, 0, 0, 1));
@@ -222,7 +222,7 @@ UNIT_TEST(failing_and_expired_nodes_are_not_told)
 {
     struct pool pool;
     struct peers_dial dial;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_many(&pool, 1, 2);
     assert_true(peers_next_dial(pool.peers, pool.now, &dial));
     assert_int_equal(count_sample(&pool), 2);
@@ -239,7 +239,7 @@ UNIT_TEST(node_is_told_after_two_dials_crossed)
     struct pool pool;
     struct peers_dial dial;
     uint32_t peer, evicted;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_many(&pool, 1, 1);
     assert_true(dial_one(&pool, &dial, &peer));
     peers_closed(pool.peers, peer, pool.now);
@@ -254,7 +254,7 @@ UNIT_TEST(failed_node_is_told_again_only_when_it_answers)
     struct pool pool;
     struct peers_dial dial;
     uint32_t peer, evicted;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_many(&pool, 1, 1);
     for (unsigned round = 0; round < 2; round++) { // never reached, then lost
         assert_true(peers_next_dial(pool.peers, pool.now, &dial));
@@ -275,7 +275,7 @@ UNIT_TEST(other_family_is_tried_after_a_failure)
 {
     struct pool pool;
     struct peers_dial dial;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     struct node_record record = record_of(&pool, 1, 1, apart(1));
     struct endpoint six = host6(1, 1, 1, 1);
     record_set_endpoint(&record, &six);
@@ -294,7 +294,7 @@ UNIT_TEST(other_family_is_tried_a_second_later_and_then_both_wait)
     static const int64_t waits_ms[] = {1000, 60000, 120000};
     struct pool pool;
     struct peers_dial dial;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     struct node_record record = record_of(&pool, 1, 1, apart(1));
     struct endpoint six = host6(1, 1, 1, 1);
     record_set_endpoint(&record, &six);
@@ -315,7 +315,7 @@ UNIT_TEST(failures_at_a_replaced_address_do_not_delay_the_new_one)
     struct peers_dial dial;
     uint32_t peer;
     const struct endpoint moved = apart(2);
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     assert_true(hear(&pool, 1, 1, apart(1)));
     assert_true(dial_one(&pool, &dial, &peer));
     peers_closed(pool.peers, peer, pool.now);

@@ -25,14 +25,14 @@ static inline struct peers_config pool_config(const struct pool *pool)
     return config;
 }
 
-// `config` NULL: pool_config.
+// `config` nullptr: pool_config.
 static inline void pool_open(struct pool *pool, const struct peers_config *config)
 {
     *pool = (struct pool){.seeded = {7}, .membership = node_membership()};
     pool->env = seeded_env(&pool->seeded);
     pool->now = (struct now){{1000000}, node_wall(0)};
     struct peers_config usual = pool_config(pool);
-    if (config != NULL) {
+    if (config != nullptr) {
         usual = *config;
         usual.membership = &pool->membership;
     }

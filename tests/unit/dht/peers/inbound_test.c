@@ -26,7 +26,7 @@ UNIT_TEST(peer_cannot_move_to_an_address_that_is_full)
 {
     struct pool pool;
     uint32_t evicted = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     for (unsigned n = 0; n < 6; n++)
         assert_int_equal(call_us(&pool, n, host(99, 1, 1, 1), &evicted), PEERS_ADMITTED);
     assert_int_equal(call_us(&pool, 0, host(99, 1, 1, 1), &evicted), PEERS_DUPLICATE_EVICTS);
@@ -40,7 +40,7 @@ UNIT_TEST(places_for_work_are_lent_until_nodes_that_prove_it_come)
 {
     struct pool pool;
     uint32_t evicted = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     fill(&pool, PEERS_INBOUND);
     for (unsigned n = 0; n < PEERS_INBOUND_WORK; n++) {
         assert_int_equal(worker_calls(&pool, 200 + n, apart(200 + n), &evicted),
@@ -56,7 +56,7 @@ UNIT_TEST(proof_of_work_after_the_handshake_protects)
 {
     struct pool pool;
     uint32_t evicted = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     fill(&pool, PEERS_INBOUND);
     peers_proved_work(pool.peers, PEERS_INBOUND);
     for (unsigned n = 100; n < 110; n++)
@@ -69,7 +69,7 @@ UNIT_TEST(held_peer_is_not_evicted)
 {
     struct pool pool;
     uint32_t evicted = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     fill(&pool, PEERS_INBOUND);
     for (uint32_t peer = 1; peer <= PEERS_INBOUND; peer++)
         peers_hold(pool.peers, peer, mono_after(pool.now.mono, 1000));
@@ -83,7 +83,7 @@ UNIT_TEST(those_without_work_never_displace_those_who_prove_it)
 {
     struct pool pool;
     uint32_t evicted = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     for (unsigned n = 0; n < PEERS_INBOUND_WORK; n++)
         assert_int_equal(worker_calls(&pool, n, apart(n), &evicted), PEERS_ADMITTED);
     for (unsigned n = 100; n < 400; n++) {
@@ -108,7 +108,7 @@ UNIT_TEST(one_network_does_not_displace_others)
 {
     struct pool pool;
     uint32_t evicted = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     fill(&pool, PEERS_INBOUND);
     for (unsigned n = 0; n < 65; n++) {
         call_us(&pool, 1000 + n, host(99, 1, (uint8_t)n, 1), &evicted);
@@ -123,7 +123,7 @@ UNIT_TEST(network_that_came_first_gives_way_to_others)
 {
     struct pool pool;
     uint32_t evicted = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     for (unsigned n = 0; n < 65; n++) {
         call_us(&pool, 1000 + n, host(99, 1, (uint8_t)n, 1), &evicted);
         pool_wait(&pool, 1000);
@@ -141,7 +141,7 @@ UNIT_TEST(flood_from_many_networks_leaves_the_protected_ones)
 {
     struct pool pool;
     uint32_t evicted = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     fill(&pool, PEERS_INBOUND);
     // The youngest of all, protected by their behaviour: four are near, four deliver shares.
     for (uint32_t peer = PEERS_INBOUND - 7; peer <= PEERS_INBOUND - 4; peer++)
@@ -167,7 +167,7 @@ static uint32_t first_evicted(uint64_t seed)
 {
     struct pool pool;
     uint32_t evicted = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     peers_free(pool.peers);
     pool.seeded.state = seed;
     struct peers_config config = pool_config(&pool);
@@ -195,7 +195,7 @@ UNIT_TEST(work_protects_where_its_network_is_the_largest)
 {
     struct pool pool;
     uint32_t evicted = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     fill(&pool, OPEN_PLACES);
     for (unsigned n = 0; n < PEERS_INBOUND_WORK; n++) {
         worker_calls(&pool, 200 + n, host(99, 1, (uint8_t)n, 1), &evicted);
@@ -213,7 +213,7 @@ UNIT_TEST(age_protects_where_its_network_is_the_largest)
 {
     struct pool pool;
     uint32_t evicted = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     for (unsigned n = 0; n < 20; n++) {
         assert_int_equal(call_us(&pool, 500 + n, host(99, 1, (uint8_t)n, 1), &evicted),
                          PEERS_ADMITTED);
@@ -270,7 +270,7 @@ UNIT_TEST(one_address_gets_six_places_and_its_network_twelve)
 {
     struct pool pool;
     uint32_t evicted;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     assert_int_equal(count_admitted(&pool, 100, host(99, 1, 1, 1)), 6);
     assert_int_equal(count_admitted(&pool, 200, host(99, 1, 1, 2)), 6);
     assert_int_equal(count_admitted(&pool, 300, host(99, 1, 1, 3)), 0);
@@ -287,7 +287,7 @@ UNIT_TEST(one_address_gets_six_places_and_its_network_twelve)
 UNIT_TEST(private_address_has_no_limit)
 {
     struct pool pool;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     assert_int_equal(count_admitted(&pool, 100, host(172, 17, 0, 1)), 20);
     pool_close(&pool);
 }

@@ -4,7 +4,7 @@
 UNIT_TEST(nearest_of_24_stay_with_random_ones)
 {
     struct pool pool;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_many(&pool, 0, 200);
     size_t dropped = settle(&pool);
     assert_int_equal(peers_count(pool.peers, PEER_OUTBOUND), PEERS_OUTBOUND);
@@ -25,7 +25,7 @@ UNIT_TEST(near_ones_are_the_nearest)
     struct peers_dial dial;
     uint32_t peer = 0;
     unsigned nearer = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_many(&pool, 0, 200);
     for (unsigned i = 0; i < 100; i++) {
         while (peers_next_drop(pool.peers, pool.now, &peer)) {
@@ -56,7 +56,7 @@ UNIT_TEST(fixed_peer_that_moves_during_a_dial_is_dialled_at_its_new_address)
     struct peers_dial dial;
     const struct endpoint old = host(10, 0, 0, 1), new = host(10, 0, 0, 2);
     const struct transport_key key = key_of(500);
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     assert_true(peers_add_fixed(pool.peers, &old, &key));
     assert_true(peers_next_dial(pool.peers, pool.now, &dial));
     assert_true(peers_add_fixed(pool.peers, &new, &key));
@@ -73,7 +73,7 @@ UNIT_TEST(node_of_a_small_pool_keeps_all_others_as_peers)
 {
     for (unsigned nodes = 1; nodes <= PEERS_OUTBOUND; nodes++) {
         struct pool pool;
-        pool_open(&pool, NULL);
+        pool_open(&pool, nullptr);
         hear_many(&pool, 0, nodes);
         for (unsigned hour = 0; hour < 6; hour++) {
             assert_int_equal(settle(&pool), 0);
@@ -89,7 +89,7 @@ UNIT_TEST(outbound_peers_are_in_different_networks)
     struct pool pool;
     struct peers_dial dial;
     uint32_t peer = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     for (unsigned n = 0; n < 60; n++)
         hear(&pool, n, 1, host(20, 1, (uint8_t)n, 1));
     for (unsigned n = 100; n < 160; n++)
@@ -118,7 +118,7 @@ UNIT_TEST(few_are_tried_at_once)
     unsigned random = 0;
     unsigned tried = 0;
     uint32_t peer = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_many(&pool, 0, 100);
     while (peers_next_dial(pool.peers, pool.now, &dial)) {
         random += dial.role == PEER_ROLE_RANDOM;
@@ -140,7 +140,7 @@ UNIT_TEST(who_answers_no_ping_is_no_near_one)
     struct pool pool;
     struct peers_dial dial;
     uint32_t peer = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_many(&pool, 0, 12);
     while (dial_one(&pool, &dial, &peer)) {
     }
@@ -162,7 +162,7 @@ UNIT_TEST(failures_back_off_from_half_a_minute_to_an_hour)
     static const int64_t waits_s[] = {30, 60, 120, 240, 480, 960, 1920, 3600, 3600};
     struct pool pool;
     struct peers_dial dial;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_many(&pool, 1, 1);
     for (size_t i = 0; i < sizeof waits_s / sizeof waits_s[0]; i++) {
         uint32_t peer;
@@ -197,7 +197,7 @@ UNIT_TEST(who_throws_us_out_at_once_has_failed)
     struct pool pool;
     struct peers_dial dial;
     uint32_t peer = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_many(&pool, 1, 1);
     assert_true(dial_one(&pool, &dial, &peer));
     peers_closed(pool.peers, peer, pool.now);
@@ -221,7 +221,7 @@ UNIT_TEST(node_without_peers_waits_a_minute_at_most_after_a_short_connection)
         struct pool pool;
         struct peers_dial dial;
         uint32_t peer = 0;
-        pool_open(&pool, NULL);
+        pool_open(&pool, nullptr);
         if (is_seed)
             assert_true(peers_add_fixed(pool.peers, &endpoint, &key));
         else
@@ -239,7 +239,7 @@ UNIT_TEST(failure_counts_for_the_node_that_was_dialled)
 {
     struct pool pool;
     struct peers_dial dial;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     // Node 2 claims node 1's key. Node 1 must still be dialled.
     struct node_record liar = record_of(&pool, 2, 1, apart(2));
     liar.transport_key = key_of(1);
@@ -259,7 +259,7 @@ UNIT_TEST(fixed_peers_come_first_and_stay)
     struct pool pool;
     struct peers_dial dial;
     uint32_t peer = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_many(&pool, 0, 100);
     struct endpoint endpoint = host(10, 0, 0, 1); // the operator may use a private address
     struct transport_key key = key_of(500);
@@ -320,7 +320,7 @@ UNIT_TEST(worst_random_one_is_rotated_every_ten_minutes)
 {
     struct pool pool;
     uint32_t dropped;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_many(&pool, 0, 100);
     settle(&pool);
     uint32_t idle = all_but_one_deliver(&pool, 5, 1);
@@ -346,7 +346,7 @@ UNIT_TEST(worst_random_one_is_rotated_every_ten_minutes)
 UNIT_TEST(held_peers_are_dropped_only_after_their_time)
 {
     struct pool pool;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_many(&pool, 0, 100);
     settle(&pool);
     peers_add_more(pool.peers, pool.now);
@@ -367,7 +367,7 @@ UNIT_TEST(held_peers_are_dropped_only_after_their_time)
 UNIT_TEST(silence_adds_random_ones_of_which_the_best_stay)
 {
     struct pool pool;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_many(&pool, 0, 100);
     settle(&pool);
     uint32_t before = pool.last_peer;
@@ -393,7 +393,7 @@ UNIT_TEST(rotated_one_rests_for_an_hour)
     struct peers_dial dial;
     unsigned rotations = 0;
     uint32_t peer = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_many(&pool, 0, 20);
     settle(&pool);
     for (unsigned i = 0; i < 8; i++) {
@@ -425,7 +425,7 @@ UNIT_TEST(nobody_goes_where_no_more_than_eight_are)
     struct peers_dial dial;
     uint32_t peer = 0;
     uint32_t random = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_many(&pool, 0, 9);
     while (dial_one(&pool, &dial, &peer)) {
         if (dial.role == PEER_ROLE_RANDOM)
@@ -443,7 +443,7 @@ UNIT_TEST(nobody_goes_where_no_more_than_eight_are)
 UNIT_TEST(lost_near_one_is_replaced_by_the_next_nearest)
 {
     struct pool pool;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_many(&pool, 0, 35);
     settle(&pool);
     pool_wait(&pool, PEERS_RETRY_MIN_MS);
@@ -466,7 +466,7 @@ UNIT_TEST(lost_ones_are_called_in_turns)
     struct peers_dial dial;
     uint32_t peers[3];
     unsigned calls[3] = {};
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_many(&pool, 0, 3);
     for (unsigned i = 0; i < 3; i++)
         assert_true(dial_one(&pool, &dial, &peers[i]));
@@ -512,7 +512,7 @@ UNIT_TEST(deadlines_do_not_spin)
 {
     struct pool pool;
     unsigned turns = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_many(&pool, 0, 60);
     int64_t end = pool.now.mono.ms + 6 * PEERS_ROTATE_MS;
     while (pool.now.mono.ms < end) {
@@ -531,7 +531,7 @@ UNIT_TEST(same_seed_dials_the_same)
     struct pool pools[2];
     struct peers_dial dials[2];
     for (unsigned i = 0; i < 2; i++) {
-        pool_open(&pools[i], NULL);
+        pool_open(&pools[i], nullptr);
         hear_many(&pools[i], 0, 100);
     }
     for (unsigned k = 0; k < 9; k++) {

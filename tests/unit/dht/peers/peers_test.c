@@ -93,7 +93,7 @@ UNIT_TEST(newer_inbound_connection_replaces_the_older)
 {
     struct pool pool;
     uint32_t evicted = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     assert_int_equal(call_us(&pool, 1, apart(1), &evicted), PEERS_ADMITTED);
     peers_delivered(pool.peers, 1, pool.now);
     assert_false(peers_fault(pool.peers, 1, 40, pool.now));
@@ -155,7 +155,7 @@ UNIT_TEST(who_was_called_is_known_by_the_record_it_sends)
     uint32_t evicted;
     struct peers_view view;
     struct node_id honest = id_of(1);
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     // Node 2 signed a record with node 1's key. The connection proves only the key.
     struct node_record lie = record_of(&pool, 2, 1, apart(2));
     lie.transport_key = key_of(1);
@@ -184,7 +184,7 @@ UNIT_TEST(calls_that_were_not_asked_for_are_bounded)
     struct pool pool;
     uint32_t evicted;
     unsigned admitted = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     for (unsigned n = 0; n < 50; n++) {
         struct peers_connection connection = connection_with(&pool, n, PEER_OUTBOUND, apart(n));
         admitted += peers_opened(pool.peers, &connection, pool.now, &evicted) == PEERS_ADMITTED;
@@ -207,7 +207,7 @@ static uint64_t random_run(uint64_t seed)
     struct pool pool;
     struct seeded choices = {seed};
     uint64_t trace = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     for (unsigned step = 0; step < 6000; step++) {
         struct peers_dial dial;
         uint32_t peer = 0;

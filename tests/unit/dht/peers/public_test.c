@@ -8,7 +8,7 @@ UNIT_TEST(node_that_serves_miners_is_found)
 {
     struct pool pool;
     struct endpoint found, wanted = apart(51);
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_many(&pool, 1, 50);
     assert_false(peers_find_server(pool.peers, pool.now, &found));
     struct node_record record = record_of(&pool, 51, 1, wanted);
@@ -29,7 +29,7 @@ UNIT_TEST(connected_node_serves_miners_after_a_failed_call)
     struct peers_dial dial;
     struct endpoint found;
     uint32_t evicted;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     struct node_record record = record_of(&pool, 1, 1, apart(1));
     record.flags |= RECORD_MINERS;
     assert_true(hear_record(&pool, &record));
@@ -64,7 +64,7 @@ UNIT_TEST(list_has_only_public_nodes_with_a_current_record)
     struct pool pool;
     struct public_node nodes[PEERS_PUBLIC_MAX];
     struct endpoint wanted = apart(51);
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_many(&pool, 1, 50);
     meet_public(&pool, 51, wanted);
     assert_int_equal(peers_list_public(pool.peers, pool.now, nodes), 1);
@@ -79,7 +79,7 @@ UNIT_TEST(invented_addresses_get_few_places_and_the_last_ones)
     struct pool pool;
     struct public_node nodes[PEERS_PUBLIC_MAX];
     uint32_t evicted;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     for (unsigned n = 1; n <= 500; n++)
         assert_true(hear_public(&pool, n, apart(n), NONE));
     // A connection from elsewhere does not confirm the address in a record.
@@ -101,7 +101,7 @@ UNIT_TEST(node_stays_confirmed_after_a_call_until_one_fails)
     struct public_node nodes[PEERS_PUBLIC_MAX];
     struct peers_dial dial;
     uint32_t peer;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     assert_true(hear_public(&pool, 1, apart(1), NONE));
     assert_true(dial_one(&pool, &dial, &peer));
     pool_wait(&pool, PEERS_ROTATE_MS);
@@ -121,7 +121,7 @@ UNIT_TEST(one_network_gets_one_place_in_either_family)
     struct pool pool;
     struct public_node nodes[PEERS_PUBLIC_MAX];
     uint32_t evicted;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     for (uint8_t n = 1; n <= 5; n++) {
         meet_public(&pool, n, host(40, 1, n, 1));
         assert_true(hear_public(&pool, 10u + n, apart(n), host6(1, n, 1, 1)));
@@ -143,7 +143,7 @@ UNIT_TEST(caller_is_listed_with_the_address_that_it_has_used)
     struct pool pool;
     struct public_node nodes[PEERS_PUBLIC_MAX];
     uint32_t evicted;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     assert_true(hear_public(&pool, 1, host(40, 1, 1, 1), host6(1, 1, 1, 1)));
     assert_int_equal(call_us(&pool, 1, host6(1, 1, 1, 1), &evicted), PEERS_ADMITTED);
     assert_confirmed_at(&pool, host6(1, 1, 1, 1));
@@ -158,7 +158,7 @@ UNIT_TEST(called_node_is_listed_with_the_address_that_has_answered)
     struct pool pool;
     struct peers_dial dial;
     uint32_t peer;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     struct identity identity;
     struct node_record record;
     struct endpoint dead = apart(1), alive = host6(1, 1, 1, 1);
@@ -180,7 +180,7 @@ UNIT_TEST(called_node_is_listed_with_the_address_that_has_answered)
     struct buffer saved = buffer_init(4096);
     peers_save(pool.peers, &saved);
     pool_close(&pool);
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     assert_true(peers_load(pool.peers, saved.data, saved.size, pool.now));
     assert_confirmed_at(&pool, host6(1, 1, 1, 1));
     buffer_clear(&saved);
@@ -192,7 +192,7 @@ UNIT_TEST(each_node_has_an_order_of_its_own)
 {
     struct pool pool;
     struct public_node nodes[2][PEERS_PUBLIC_MAX];
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     for (size_t i = 0; i < 2; i++) {
         struct peers_config config = pool_config(&pool);
         peers_free(pool.peers);
@@ -210,7 +210,7 @@ UNIT_TEST(private_addresses_are_listed_only_in_a_crowded_pool)
     struct pool pool;
     struct public_node nodes[PEERS_PUBLIC_MAX];
     struct endpoint outside = host6(1, 1, 1, 1);
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     assert_false(hear_public(&pool, 1, host(192, 168, 1, 1), NONE));
     assert_true(hear_public(&pool, 2, host(192, 168, 1, 2), outside));
     assert_int_equal(peers_list_public(pool.peers, pool.now, nodes), 1);

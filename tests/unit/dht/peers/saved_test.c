@@ -41,7 +41,7 @@ static void save_after_run(const struct signed_nodes *nodes, int best[2], struct
     struct pool pool;
     struct peers_dial dial;
     uint32_t peer = 0;
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_nodes(&pool, nodes);
     for (unsigned i = 0; dial_one(&pool, &dial, &peer); i++) {
         if (i >= 2)
@@ -64,7 +64,7 @@ UNIT_TEST(best_peers_of_the_last_run_are_called_first)
     int best[2];
     make_nodes(&nodes);
     save_after_run(&nodes, best, &saved);
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     assert_true(peers_load(pool.peers, saved.data, saved.size, pool.now));
     assert_int_equal(peers_book_count(pool.peers), NODES);
     unsigned found = 0;
@@ -91,7 +91,7 @@ UNIT_TEST(after_a_long_sleep_only_the_best_are_left_and_told_to_nobody)
     int best[2];
     make_nodes(&nodes);
     save_after_run(&nodes, best, &saved);
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     pool_wait(&pool, INT64_C(86400) * 30 * 1000);
     assert_true(peers_load(pool.peers, saved.data, saved.size, pool.now));
     assert_int_equal(peers_book_count(pool.peers), 8);
@@ -116,7 +116,7 @@ UNIT_TEST(damaged_bytes_change_nothing)
     int best[2];
     make_nodes(&nodes);
     save_after_run(&nodes, best, &saved);
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     for (size_t size = 0; size < saved.size; size += size < 300 ? 1 : 97)
         assert_false(peers_load(pool.peers, saved.data, size, pool.now));
     for (size_t i = 0; i < saved.size; i += 13) {
@@ -124,7 +124,7 @@ UNIT_TEST(damaged_bytes_change_nothing)
         assert_false(peers_load(pool.peers, saved.data, saved.size, pool.now));
         saved.data[i] ^= 1;
     }
-    assert_false(peers_load(pool.peers, NULL, 0, pool.now));
+    assert_false(peers_load(pool.peers, nullptr, 0, pool.now));
     assert_int_equal(peers_book_count(pool.peers), 0);
     assert_true(peers_load(pool.peers, saved.data, saved.size, pool.now));
     buffer_clear(&saved);
@@ -135,7 +135,7 @@ UNIT_TEST(damaged_bytes_change_nothing)
 static void seal(struct buffer *saved)
 {
     uint8_t hash[32];
-    crypto_generichash(hash, sizeof hash, saved->data, saved->size - 8, NULL, 0);
+    crypto_generichash(hash, sizeof hash, saved->data, saved->size - 8, nullptr, 0);
     memcpy(saved->data + saved->size - 8, hash, 8);
 }
 
@@ -147,14 +147,14 @@ UNIT_TEST(loaded_records_are_verified)
     int best[2];
     make_nodes(&nodes);
     save_after_run(&nodes, best, &saved);
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     saved.data[6 + 40] ^= 1; // in the first record
     seal(&saved);
     assert_true(peers_load(pool.peers, saved.data, saved.size, pool.now));
     assert_int_equal(peers_book_count(pool.peers), NODES - 1);
     // Expired records of the best peers still need a valid signature.
     struct pool later;
-    pool_open(&later, NULL);
+    pool_open(&later, nullptr);
     pool_wait(&later, INT64_C(86400) * 30 * 1000);
     assert_true(peers_load(later.peers, saved.data, saved.size, later.now));
     assert_int_equal(peers_book_count(later.peers), 7);
@@ -172,7 +172,7 @@ UNIT_TEST(loaded_records_are_verified)
 
     // Saved by a node of another pool: even the best peers are rejected.
     save_after_run(&nodes, best, &saved);
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     pool.membership.pool_id.bytes[0] ^= 1;
     assert_true(peers_load(pool.peers, saved.data, saved.size, pool.now));
     assert_int_equal(peers_book_count(pool.peers), 0);
@@ -186,7 +186,7 @@ UNIT_TEST(who_called_us_is_not_kept_for_it)
     struct pool pool;
     uint32_t evicted;
     make_nodes(&nodes);
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     hear_nodes(&pool, &nodes);
     for (unsigned i = 0; i < NODES; i++) {
         struct peers_connection connection = {.peer = i + 1,
@@ -200,7 +200,7 @@ UNIT_TEST(who_called_us_is_not_kept_for_it)
     struct buffer saved = buffer_init(PEERS_SAVED_SIZE_MAX);
     peers_save(pool.peers, &saved);
     pool_close(&pool);
-    pool_open(&pool, NULL);
+    pool_open(&pool, nullptr);
     assert_true(peers_load(pool.peers, saved.data, saved.size, pool.now));
     assert_int_equal(peers_book_count(pool.peers), NODES);
     struct peers_dial dial;

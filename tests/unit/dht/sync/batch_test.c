@@ -272,6 +272,6 @@ UNIT_TEST(shares_are_refused_before_the_batch_has_listed_any, script_set_up, scr
 UNIT_TEST(freeing_no_batch_is_allowed)
 {
     errno = EIO; // as in the clean-up after a failure
-    sync_batch_free(NULL);
+    sync_batch_free(nullptr);
     assert_int_equal(errno, EIO);
 }

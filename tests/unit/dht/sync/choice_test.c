@@ -7,7 +7,7 @@ static uint32_t chosen(struct script *script, const struct batch *batch)
 {
     bool is_known;
     const struct sync_peer *peer = sync_choice_peer(script->sync, batch, script->now, &is_known);
-    return peer == NULL ? 0 : peer->number;
+    return peer == nullptr ? 0 : peer->number;
 }
 
 static uint32_t supplier(struct script *script)

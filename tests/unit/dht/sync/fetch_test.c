@@ -343,7 +343,8 @@ UNIT_TEST(true_body_that_does_not_fit_a_stored_share_costs_nothing)
     struct sync_toynet *toynet = toynet_of(3);
     struct toynet_node *node = &toynet->nodes[0];
     const struct toy_share *link = toy_link_at(&toynet->nodes[1].toy, 10);
-    struct toy_spec spec = {link->anchor_id, link->coin_id, link->height, link->work, 0, NULL, 0};
+    struct toy_spec spec = {
+        link->anchor_id, link->coin_id, link->height, link->work, 0, nullptr, 0};
     uint8_t bytes[TOY_SHARE_SIZE];
     memcpy(&spec.nonce, link->bytes + 73, sizeof spec.nonce);
     struct hash256 id = toy_make(&spec, bytes); // with another body root
@@ -432,10 +433,10 @@ static enum verdict add_all_but_the_tip(void *context, const struct share_arriva
                                         struct now now)
 {
     struct toy_chain *toy = context;
-    if (arrival->body == NULL || toy->best_count + 1 < plain.links)
+    if (arrival->body == nullptr || toy->best_count + 1 < plain.links)
         return toy_add_share(context, arrival, now);
     struct share_arrival alone = *arrival;
-    alone.body = NULL;
+    alone.body = nullptr;
     toy->is_busy = toy->is_disk_late;
     return toy->is_disk_late ? toy_add_share(context, &alone, now) : VERDICT_UNKNOWN;
 }
@@ -714,7 +715,7 @@ UNIT_TEST(only_the_first_batch_grows_while_memory_is_full)
 static bool anchor_on_the_last_link(const struct chain_proof *proof, const struct bytes_view *,
                                     struct hash256 *id)
 {
-    return toy_table(NULL).proof_link(proof, plain.links, id);
+    return toy_table(nullptr).proof_link(proof, plain.links, id);
 }
 
 UNIT_TEST(side_body_that_is_no_longer_awaited_costs_its_sender_nothing)

@@ -13,7 +13,7 @@ static bool goes_on_after(struct script *script, int64_t ms)
 {
     script->now.mono.ms += ms;
     sync_fetch_step(script->sync, script->now);
-    return script->sync->fetching.proof != NULL;
+    return script->sync->fetching.proof != nullptr;
 }
 
 static bool is_refused(const struct script *script)
@@ -117,7 +117,7 @@ UNIT_TEST(only_peers_that_claim_more_and_serve_the_batch_vote_on_a_start_from_th
     script->voters_count = 1;
     assert_true(is_stuck_with(script, 1, true));
     assert_false(is_stuck_with(script, 6, true));
-    script->sync->events.voters = NULL;
+    script->sync->events.voters = nullptr;
     assert_true(is_stuck_with(script, 6, true));
 }
 
@@ -155,7 +155,7 @@ UNIT_TEST(chain_beside_the_own_one_may_be_stuck_whatever_its_lead, script_set_up
     script_set_own(script, 10); // the link has become valid after all
     assert_false(is_stuck_with(script, 7, false));
     script_set_own(script, 0);
-    script->chain.proof_stuck = NULL;
+    script->chain.proof_stuck = nullptr;
     assert_false(is_stuck_with(script, 7, false));
 }
 

@@ -18,7 +18,8 @@ static size_t loose_of(void *context, struct hash256 *ids, size_t count_max)
 {
     const struct toy_chain *toy = context;
     size_t count = 0;
-    for (const struct toy_share *at = toy->first; at != NULL && count < count_max; at = at->next) {
+    for (const struct toy_share *at = toy->first; at != nullptr && count < count_max;
+         at = at->next) {
         if (is_loose(toy, at))
             ids[count++] = at->id;
     }

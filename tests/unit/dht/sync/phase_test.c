@@ -433,7 +433,7 @@ UNIT_TEST(only_shares_of_a_chain_that_is_far_ahead_are_not_relayed, script_set_u
 {
     struct script *script = *state;
     script->chain.has_link = count_if_catching_up;
-    script->chain.link_lacking = NULL;
+    script->chain.link_lacking = nullptr;
     script->sync->lacks_refresh_at = MONO_NEVER;
     for (int i = 0; i < 2; i++) {
         script_fetch(script);

@@ -25,7 +25,7 @@ static void expect_synced_without_fault(struct sync_toynet *toynet)
 
 static struct chain_proof *no_proof(void *, const struct hash256 *)
 {
-    return NULL;
+    return nullptr;
 }
 
 static bool no_link(void *, const struct hash256 *)

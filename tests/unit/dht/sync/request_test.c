@@ -90,7 +90,7 @@ static void lack(struct script *script, enum missing_kind kind, uint32_t count)
 // The first batch lacks objects. Nothing waits for gossip.
 static void lack_in_batch(struct script *script, enum missing_kind kind, uint32_t count)
 {
-    if (script->sync->fetching.proof == NULL) {
+    if (script->sync->fetching.proof == nullptr) {
         script_fetch(script);
         script_received(script, 1, 1, 2)->stage = BATCH_ADDED;
     }
@@ -102,7 +102,7 @@ static void lack_in_batch(struct script *script, enum missing_kind kind, uint32_
     sync_lack_step(script->sync, script->now);
 }
 
-// The peer that was asked last lets its request end. NULL: by a time-out.
+// The peer that was asked last lets its request end. nullptr: by a time-out.
 static void answer(struct script *script, const struct peer_message *message)
 {
     const struct sync_request request = script_take_requests(script);
@@ -112,7 +112,7 @@ static void answer(struct script *script, const struct peer_message *message)
 
 static uint32_t next_asked(struct script *script)
 {
-    answer(script, NULL);
+    answer(script, nullptr);
     lack_in_batch(script, MISSING_SHARE, 1);
     return script->last_peer;
 }
@@ -191,7 +191,7 @@ UNIT_TEST(object_is_requested_again_only_if_it_is_due_and_still_missing, script_
     script->is_full = false;
     lack(script, MISSING_SHARE, 1);
     assert_int_equal(script->sent, 1);
-    answer(script, NULL);
+    answer(script, nullptr);
     script->lacking_count = 2;
     script->now.mono.ms += 100;
     sync_lack_step(script->sync, script->now);
@@ -212,7 +212,7 @@ UNIT_TEST(object_that_is_no_longer_missing_only_awaits_its_answer, script_set_up
     lack_in_batch(script, MISSING_BODY, 0);
     assert_false(sync_lack_has(script->sync, MISSING_BODY, &script->ids[200]));
     assert_null(sync_lack_worst(script->sync));
-    answer(script, NULL);
+    answer(script, nullptr);
     script->sync->fetching.wants_check = false;
     sync_lack_step(script->sync, script->now);
     assert_int_equal(script->sent, 1);
@@ -274,7 +274,7 @@ UNIT_TEST(answer_for_a_batch_goes_to_the_fetched_chain_unless_it_is_outdated, sc
     struct script *script = *state;
     struct network_chain other = script->chain;
     script->plan.chain = &other;
-    script->chain.add_share = NULL;
+    script->chain.add_share = nullptr;
     script->lacking_source = 2;
     for (unsigned i = 0; i < 3; i++) {
         lack_in_batch(script, MISSING_SHARE, 1);
@@ -370,7 +370,7 @@ UNIT_TEST(time_out_or_a_share_without_a_header_ends_the_turn, script_set_up, scr
     const struct peer_message bodies = {.type = PEER_BODIES};
     list_loose(script);
     sync_loose_step(script->sync, script->now);
-    answer_loose(script, NULL);
+    answer_loose(script, nullptr);
     assert_int_equal(script->sync->loose.peer, 0);
     assert_int_equal(script->faults, 0);
     script->c->was_asked_for_loose = false;

@@ -41,7 +41,7 @@ static enum verdict add_share(void *context, const struct share_arrival *arrival
 {
     struct script *script = context;
     script->shares_added++;
-    return arrival->body == NULL ? script->verdict : script->verdict_with_body;
+    return arrival->body == nullptr ? script->verdict : script->verdict_with_body;
 }
 
 static void add_body(void *context, uint32_t, const uint8_t *, size_t, bool)

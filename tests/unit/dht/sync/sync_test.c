@@ -58,7 +58,7 @@ static enum verdict add_without_body(void *context, const struct share_arrival *
                                      struct now now)
 {
     struct share_arrival bare = *arrival;
-    bare.body = NULL;
+    bare.body = nullptr;
     return toy_add_share(context, &bare, now);
 }
 

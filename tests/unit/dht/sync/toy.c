@@ -39,8 +39,8 @@ struct hash256 toy_make(const struct toy_spec *spec, uint8_t *bytes)
     memcpy(bytes + 65, &spec->height, 4);
     memcpy(bytes + 69, &spec->work, 4);
     memcpy(bytes + 73, &spec->nonce, 8);
-    struct hash256 id = sha256_once(spec->body != NULL ? spec->body : none,
-                                    spec->body != NULL ? spec->body_size : 1);
+    struct hash256 id = sha256_once(spec->body != nullptr ? spec->body : none,
+                                    spec->body != nullptr ? spec->body_size : 1);
     memcpy(bytes + ROOT_AT, id.bytes, 32);
     uint64_t sum = check_sum(bytes);
     memcpy(bytes + CHECK_AT, &sum, 8);
@@ -84,20 +84,20 @@ struct hash256 toy_anchor_header(void)
 struct toy_share *toy_find_share(const struct toy_chain *toy, const struct hash256 *id)
 {
     struct toy_share *share = map_find(toy->shares, id);
-    return share != NULL && share->is_valid ? share : NULL;
+    return share != nullptr && share->is_valid ? share : nullptr;
 }
 
 bool toy_is_link(const struct toy_chain *toy, const struct hash256 *id)
 {
     const struct toy_share *share = toy_find_share(toy, id);
-    return hash_equal(id, &toy->pool_id) || (share != NULL && share->is_link);
+    return hash_equal(id, &toy->pool_id) || (share != nullptr && share->is_link);
 }
 
 static const uint8_t *body_grains(const uint8_t *body, size_t size, size_t *count)
 {
     struct reader reader = reader_init(body, size);
     *count = (size_t)read_varint(&reader);
-    const uint8_t *ids = *count > GRAINS_MAX ? NULL : read_view(&reader, *count * 32);
+    const uint8_t *ids = *count > GRAINS_MAX ? nullptr : read_view(&reader, *count * 32);
     if (!reader_is_done(&reader))
         *count = 0;
     return ids;
@@ -113,7 +113,7 @@ struct lacking {
 static bool find_lack(const struct toy_chain *toy, const struct toy_share *share,
                       struct lacking *lack)
 {
-    if (map_find(toy->headers, &share->coin_id) == NULL) {
+    if (map_find(toy->headers, &share->coin_id) == nullptr) {
         *lack = (struct lacking){MISSING_HEADER, share->coin_id};
         return true;
     }
@@ -121,7 +121,7 @@ static bool find_lack(const struct toy_chain *toy, const struct toy_share *share
         // A stored anchor that is not a link yet reports what it lacks itself.
         const struct toy_share *anchor = toy_find_share(toy, &share->anchor_id);
         // If it lacks nothing, it is about to become a link.
-        if (anchor != NULL && anchor->work > 0 && find_lack(toy, anchor, lack))
+        if (anchor != nullptr && anchor->work > 0 && find_lack(toy, anchor, lack))
             return true;
         *lack = (struct lacking){MISSING_SHARE, share->anchor_id};
         return true;
@@ -129,7 +129,7 @@ static bool find_lack(const struct toy_chain *toy, const struct toy_share *share
     if (!share->is_valid || share->work == 0 || share->is_link)
         return false;
     const struct toy_body *body = map_find(toy->bodies, &share->root);
-    if (body == NULL) {
+    if (body == nullptr) {
         *lack = (struct lacking){MISSING_BODY, share->id};
         return true;
     }
@@ -139,7 +139,7 @@ static bool find_lack(const struct toy_chain *toy, const struct toy_share *share
         struct hash256 id;
         memcpy(id.bytes, ids + 32 * i, 32);
         *lack = (struct lacking){MISSING_SHARE, id};
-        if (toy_find_share(toy, &id) == NULL)
+        if (toy_find_share(toy, &id) == nullptr)
             return true;
     }
     return false;
@@ -150,12 +150,12 @@ static void best_set(struct toy_chain *toy, struct toy_share *tip)
     while (toy->best_capacity < tip->height) {
         size_t capacity = toy->best_capacity == 0 ? 64 : toy->best_capacity * 2;
         toy->best = realloc(toy->best, capacity * sizeof(struct toy_share *));
-        assert(toy->best != NULL);
+        assert(toy->best != nullptr);
         for (; toy->best_capacity < capacity; toy->best_capacity++)
-            toy->best[toy->best_capacity] = NULL;
+            toy->best[toy->best_capacity] = nullptr;
     }
     toy->best_count = tip->height;
-    for (struct toy_share *at = tip; at != NULL; at = at->anchor) {
+    for (struct toy_share *at = tip; at != nullptr; at = at->anchor) {
         struct toy_share **place = &toy->best[at->height - 1];
         if (at != tip && *place == at)
             break;
@@ -171,7 +171,7 @@ static uint64_t total_of(const struct toy_chain *toy)
 void toy_link_became_valid(struct toy_chain *toy, struct toy_share *share)
 {
     share->is_link = true;
-    share->total = share->work + (share->anchor == NULL ? 0 : share->anchor->total);
+    share->total = share->work + (share->anchor == nullptr ? 0 : share->anchor->total);
     if (share->total > total_of(toy))
         best_set(toy, share);
 }
@@ -183,7 +183,7 @@ static enum verdict judge(struct toy_chain *toy, struct toy_share *share)
         if (find_lack(toy, share, &lack))
             return VERDICT_UNKNOWN;
         share->anchor = toy_find_share(toy, &share->anchor_id);
-        if (share->height != 1 + (share->anchor == NULL ? 0 : share->anchor->height))
+        if (share->height != 1 + (share->anchor == nullptr ? 0 : share->anchor->height))
             return VERDICT_INVALID;
         share->is_valid = true;
         map_set(toy->shares, &share->id, share);
@@ -193,7 +193,7 @@ static enum verdict judge(struct toy_chain *toy, struct toy_share *share)
         size_t count;
         body_grains(body->bytes, body->size, &count);
         share->body = malloc(body->size);
-        assert(share->body != NULL);
+        assert(share->body != nullptr);
         memcpy(share->body, body->bytes, body->size);
         share->body_size = body->size;
         toy_link_became_valid(toy, share);
@@ -226,8 +226,8 @@ static void settle(struct toy_chain *toy)
     while (has_changed) {
         has_changed = false;
         struct toy_share *waiting = toy->waiting;
-        toy->waiting = NULL;
-        while (waiting != NULL) {
+        toy->waiting = nullptr;
+        while (waiting != nullptr) {
             struct toy_share *share = waiting;
             bool was_valid = share->is_valid;
             waiting = share->next;
@@ -244,10 +244,10 @@ static void settle(struct toy_chain *toy)
 static void keep_body(struct toy_chain *toy, const uint8_t *bytes, size_t size)
 {
     struct hash256 root = sha256_once(bytes, size);
-    if (map_find(toy->bodies, &root) != NULL)
+    if (map_find(toy->bodies, &root) != nullptr)
         return;
     struct toy_body *body = malloc(sizeof *body + size);
-    assert(body != NULL);
+    assert(body != nullptr);
     body->size = size;
     memcpy(body->bytes, bytes, size);
     map_set(toy->bodies, &root, body);
@@ -257,12 +257,12 @@ static struct toy_share *decode(const uint8_t *bytes, size_t size)
 {
     uint64_t sum;
     if (size != TOY_SHARE_SIZE || bytes[0] != 1)
-        return NULL;
+        return nullptr;
     memcpy(&sum, bytes + CHECK_AT, 8);
     if (sum != check_sum(bytes))
-        return NULL;
+        return nullptr;
     struct toy_share *share = calloc(1, sizeof *share);
-    assert(share != NULL);
+    assert(share != nullptr);
     memcpy(share->bytes, bytes, size);
     share->size = size;
     sha256d_80(bytes + HEADER_AT, &share->id);
@@ -276,7 +276,7 @@ static struct toy_share *decode(const uint8_t *bytes, size_t size)
 
 static bool is_waiting(const struct toy_chain *toy, const struct hash256 *id)
 {
-    for (const struct toy_share *at = toy->waiting; at != NULL; at = at->next) {
+    for (const struct toy_share *at = toy->waiting; at != nullptr; at = at->next) {
         if (hash_equal(&at->id, id))
             return true;
     }
@@ -288,15 +288,15 @@ enum verdict toy_add_share(void *context, const struct share_arrival *arrival, s
     struct toy_chain *toy = context;
     toy->shares_judged++;
     struct toy_share *share = decode(arrival->bytes, arrival->size);
-    if (share == NULL)
+    if (share == nullptr)
         return VERDICT_INVALID;
-    if (arrival->body != NULL)
+    if (arrival->body != nullptr)
         keep_body(toy, arrival->body, arrival->body_size);
     const struct toy_share *same = toy_find_share(toy, &share->id);
-    if (same != NULL || is_waiting(toy, &share->id)) {
+    if (same != nullptr || is_waiting(toy, &share->id)) {
         free(share);
         settle(toy);
-        return same != NULL ? VERDICT_VALID : VERDICT_UNKNOWN;
+        return same != nullptr ? VERDICT_VALID : VERDICT_UNKNOWN;
     }
     share->source = arrival->source;
     share->is_sync = arrival->is_sync;
@@ -306,7 +306,7 @@ enum verdict toy_add_share(void *context, const struct share_arrival *arrival, s
         return verdict;
     }
     toy_keep_share(toy, share);
-    if (verdict == VERDICT_VALID && toy->waiting != NULL)
+    if (verdict == VERDICT_VALID && toy->waiting != nullptr)
         settle(toy);
     return verdict;
 }
@@ -322,7 +322,7 @@ static enum verdict add_header(struct toy_chain *toy, const uint8_t *bytes)
 {
     struct hash256 prev;
     struct toy_header *header = calloc(1, sizeof *header);
-    assert(header != NULL);
+    assert(header != nullptr);
     memcpy(prev.bytes, bytes, 32);
     memcpy(header->bytes, bytes, CHAIN_HEADER_SIZE);
     sha256d_80(bytes, &header->id);
@@ -330,17 +330,17 @@ static enum verdict add_header(struct toy_chain *toy, const uint8_t *bytes)
     enum verdict verdict = VERDICT_VALID;
     if (bytes[CHAIN_HEADER_SIZE - 1] != 0)
         verdict = VERDICT_INVALID;
-    else if (header->prev == NULL && toy->first_header != NULL)
+    else if (header->prev == nullptr && toy->first_header != nullptr)
         verdict = VERDICT_UNKNOWN;
-    if (verdict != VERDICT_VALID || map_find(toy->headers, &header->id) != NULL) {
+    if (verdict != VERDICT_VALID || map_find(toy->headers, &header->id) != nullptr) {
         free(header);
         return verdict;
     }
-    header->height = header->prev == NULL ? 0 : header->prev->height + 1;
+    header->height = header->prev == nullptr ? 0 : header->prev->height + 1;
     header->next = toy->first_header;
     toy->first_header = header;
     map_set(toy->headers, &header->id, header);
-    if (toy->best_header == NULL || header->height > toy->best_header->height)
+    if (toy->best_header == nullptr || header->height > toy->best_header->height)
         toy->best_header = header;
     return VERDICT_VALID;
 }
@@ -370,7 +370,7 @@ bool toy_is_in(const struct hash256 *ids, size_t count, const struct hash256 *id
 // Source 0: all that sync has added.
 static void forget(struct toy_chain *toy, uint32_t source)
 {
-    for (struct toy_share **at = &toy->waiting; *at != NULL;) {
+    for (struct toy_share **at = &toy->waiting; *at != nullptr;) {
         struct toy_share *share = *at;
         if ((source == 0 ? !share->is_sync : share->source != source) || share->is_valid) {
             at = &share->next;
@@ -398,7 +398,7 @@ size_t toy_link_lacking(void *context, const struct link_lack *wanted, struct ha
     const struct toy_chain *toy = context;
     enum missing_kind kind = wanted->kind;
     size_t count = 0;
-    for (const struct toy_share *at = toy->waiting; at != NULL && count < count_max;
+    for (const struct toy_share *at = toy->waiting; at != nullptr && count < count_max;
          at = at->next) {
         struct lacking lack;
         // As in the share-chain, a valid share counts for a batch only if another one needs it.

@@ -27,7 +27,7 @@ struct toy_share {
     bool is_sync;
     bool is_valid;
     bool is_link;
-    struct toy_share *anchor; // only for valid shares; NULL: the pool
+    struct toy_share *anchor; // only for valid shares; nullptr: the pool
     uint64_t total;
     size_t size; // 0: a skeleton
     uint8_t bytes[TOY_SHARE_SIZE];
@@ -38,7 +38,7 @@ struct toy_share {
 struct toy_header {
     struct toy_header *next;
     struct hash256 id;
-    struct toy_header *prev; // NULL: the anchor header
+    struct toy_header *prev; // nullptr: the anchor header
     uint32_t height;
     uint8_t bytes[CHAIN_HEADER_SIZE];
 };
@@ -80,7 +80,7 @@ struct toy_spec {
     uint32_t height;
     uint32_t work;
     uint64_t nonce;
-    const uint8_t *body; // NULL: an empty one
+    const uint8_t *body; // nullptr: an empty one
     size_t body_size;
 };
 // Writes TOY_SHARE_SIZE bytes; returns the id.

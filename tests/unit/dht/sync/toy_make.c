@@ -23,7 +23,7 @@ void toy_init(struct toy_chain *toy, uint64_t seed)
 
 static void free_shares(struct toy_share *share)
 {
-    while (share != NULL) {
+    while (share != nullptr) {
         struct toy_share *next = share->next;
         free(share->body);
         free(share);
@@ -35,11 +35,11 @@ void toy_clear(struct toy_chain *toy)
 {
     size_t cursor = 0;
     void *value;
-    while ((value = map_next(toy->bodies, &cursor)) != NULL)
+    while ((value = map_next(toy->bodies, &cursor)) != nullptr)
         free(value);
     free_shares(toy->first);
     free_shares(toy->waiting);
-    while (toy->first_header != NULL) {
+    while (toy->first_header != nullptr) {
         struct toy_header *next = toy->first_header->next;
         free(toy->first_header);
         toy->first_header = next;
@@ -65,7 +65,7 @@ struct chain_tip toy_tip(const struct toy_chain *toy)
 
 const struct toy_share *toy_link_at(const struct toy_chain *toy, uint32_t height)
 {
-    return height == 0 || height > toy->best_count ? NULL : toy->best[height - 1];
+    return height == 0 || height > toy->best_count ? nullptr : toy->best[height - 1];
 }
 
 static void add(struct toy_chain *toy, const struct toy_spec *spec, struct hash256 *id)
@@ -77,12 +77,12 @@ static void add(struct toy_chain *toy, const struct toy_spec *spec, struct hash2
     struct share_arrival arrival = {
         .bytes = bytes,
         .size = sizeof bytes,
-        .body = spec->body != NULL ? spec->body : none,
-        .body_size = spec->body != NULL ? spec->body_size : 1,
+        .body = spec->body != nullptr ? spec->body : none,
+        .body_size = spec->body != nullptr ? spec->body_size : 1,
         .is_sync = true,
     };
     if (spec->work == 0)
-        arrival.body = NULL;
+        arrival.body = nullptr;
     struct network_chain table = toy_table(toy);
     enum verdict verdict = table.add_share(toy, &arrival, now);
     assert(verdict == VERDICT_VALID);
@@ -123,7 +123,7 @@ static void grow_link(struct toy_chain *toy, struct growing *growing, uint8_t *b
     const struct toy_growth *growth = growing->growth;
     struct chain_tip tip = toy_tip(toy);
     struct hash256 *ids = calloc(growth->grains + 2, sizeof *ids); // with the two of a rival
-    assert(ids != NULL);
+    assert(ids != nullptr);
     size_t count = 0;
     struct toy_spec grain = {.anchor = tip.id, .coin = growing->coin, .height = tip.height + 1};
     for (; count < growth->grains; count++) {
@@ -162,7 +162,7 @@ void toy_grow(struct toy_chain *toy, const struct toy_growth *growth)
 {
     struct growing growing = {.growth = growth, .nonce = growth->salt << 32};
     uint8_t *body = malloc(TOY_BODY_MAX);
-    assert(body != NULL && growth->work > 0);
+    assert(body != nullptr && growth->work > 0);
     for (uint32_t i = 0; i < growth->links; i++) {
         if (i % COIN_EVERY == 0)
             grow_headers(toy, &growing);
@@ -174,7 +174,7 @@ void toy_grow(struct toy_chain *toy, const struct toy_growth *growth)
 static void copy_headers(struct toy_chain *to, const struct toy_header *header)
 {
     struct network_chain table = toy_table(to);
-    if (header == NULL || map_find(to->headers, &header->id) != NULL)
+    if (header == nullptr || map_find(to->headers, &header->id) != nullptr)
         return;
     copy_headers(to, header->prev);
     table.add_headers(to, 0, header->bytes, 1, (struct now){});
@@ -184,17 +184,17 @@ void toy_copy(const struct toy_chain *from, struct toy_chain *to)
 {
     struct network_chain table = toy_table(to);
     struct now now = {{}, {}};
-    for (const struct toy_header *at = from->first_header; at != NULL; at = at->next)
+    for (const struct toy_header *at = from->first_header; at != nullptr; at = at->next)
         copy_headers(to, at);
     // The list begins with the newest.
     size_t count = 0;
-    for (const struct toy_share *at = from->first; at != NULL; at = at->next)
+    for (const struct toy_share *at = from->first; at != nullptr; at = at->next)
         count++;
     const struct toy_share **shares = calloc(count + 1, sizeof(struct toy_share *));
-    assert(shares != NULL);
-    for (const struct toy_share *at = from->first; at != NULL; at = at->next)
+    assert(shares != nullptr);
+    for (const struct toy_share *at = from->first; at != nullptr; at = at->next)
         shares[--count] = at;
-    for (; shares[count] != NULL; count++) {
+    for (; shares[count] != nullptr; count++) {
         struct share_arrival arrival = {.bytes = shares[count]->bytes,
                                         .size = shares[count]->size,
                                         .body = shares[count]->body,
@@ -210,7 +210,7 @@ static bool link_is_whole(const struct toy_chain *toy, const struct toy_share *l
     struct network_chain table = toy_table((struct toy_chain *)(uintptr_t)toy);
     struct reader reader = reader_init(link->body, link->body_size);
     uint64_t count = read_varint(&reader);
-    if (link->size == 0 || link->body == NULL)
+    if (link->size == 0 || link->body == nullptr)
         return false;
     for (; count > 0; count--) {
         struct hash256 id;

@@ -26,7 +26,7 @@ static void toy_table_tip(void *context, struct chain_tip *tip)
 
 static bool toy_has_share(void *context, const struct hash256 *id)
 {
-    return toy_find_share(context, id) != NULL;
+    return toy_find_share(context, id) != nullptr;
 }
 
 static bool toy_has_link(void *context, const struct hash256 *id)
@@ -37,13 +37,13 @@ static bool toy_has_link(void *context, const struct hash256 *id)
 static bool toy_has_header(void *context, const struct hash256 *id)
 {
     const struct toy_chain *toy = context;
-    return map_find(toy->headers, id) != NULL;
+    return map_find(toy->headers, id) != nullptr;
 }
 
 static enum found toy_share_bytes(void *context, const struct hash256 *id, struct buffer *out)
 {
     const struct toy_share *share = toy_find_share(context, id);
-    if (share == NULL || share->size == 0)
+    if (share == nullptr || share->size == 0)
         return FOUND_NO;
     write_bytes(out, share->bytes, share->size);
     return FOUND_YES;
@@ -52,7 +52,7 @@ static enum found toy_share_bytes(void *context, const struct hash256 *id, struc
 static enum found toy_body_bytes(void *context, const struct hash256 *id, struct buffer *out)
 {
     const struct toy_share *share = toy_find_share(context, id);
-    if (share == NULL || share->body == NULL)
+    if (share == nullptr || share->body == nullptr)
         return FOUND_NO;
     write_bytes(out, share->body, share->body_size);
     return FOUND_YES;
@@ -82,7 +82,7 @@ static size_t toy_header_locator(void *context, struct hash256 *ids)
     const struct toy_chain *toy = context;
     size_t count = 0;
     const struct toy_header *at = toy->best_header;
-    for (; at->prev != NULL && count < CHAIN_LOCATOR_MAX - 1; at = at->prev)
+    for (; at->prev != nullptr && count < CHAIN_LOCATOR_MAX - 1; at = at->prev)
         ids[count++] = at->id;
     ids[count++] = toy_anchor_header();
     return count;
@@ -93,7 +93,7 @@ static size_t headers_until(const struct toy_header *last, const struct hash256 
 {
     size_t count = 0;
     const struct toy_header *at = last;
-    for (; at->prev != NULL && !toy_is_in(locator, locator_count, &at->id); at = at->prev)
+    for (; at->prev != nullptr && !toy_is_in(locator, locator_count, &at->id); at = at->prev)
         count++;
     size_t skipped = count > count_max ? count - count_max : 0;
     for (at = last; skipped > 0; skipped--, count--)
@@ -114,8 +114,8 @@ static enum found toy_headers_after(void *context, const struct hash256 *wanted,
 {
     const struct toy_chain *toy = context;
     const struct toy_header *last =
-        wanted == NULL ? toy->best_header : map_find(toy->headers, wanted);
-    if (last == NULL)
+        wanted == nullptr ? toy->best_header : map_find(toy->headers, wanted);
+    if (last == nullptr)
         return FOUND_NO;
     return found_if(headers_until(last, locator->ids, locator->count, count_max, out) > 0);
 }
@@ -128,7 +128,7 @@ static enum found toy_links_after(void *context, const struct locator *locator, 
     *from = toy->pool_id;
     for (size_t i = 0; height == 0 && i < locator->count; i++) {
         const struct toy_share *share = toy_find_share(toy, &locator->ids[i]);
-        if (share == NULL || share->height > toy->best_count ||
+        if (share == nullptr || share->height > toy->best_count ||
             toy->best[share->height - 1] != share)
             continue;
         height = share->height;
@@ -146,14 +146,14 @@ static struct chain_proof *toy_proof_new(void *context, const struct hash256 *fr
 {
     struct toy_chain *toy = context;
     if (!toy_is_link(toy, from))
-        return NULL;
+        return nullptr;
     struct chain_proof *proof = calloc(1, sizeof *proof);
-    assert(proof != NULL);
+    assert(proof != nullptr);
     const struct toy_share *link = toy_find_share(toy, from);
     proof->toy = toy;
     proof->tip.id = *from;
-    proof->tip.height = link == NULL ? 0 : link->height;
-    proof->tip.work = u256_from_u64(link == NULL ? 0 : link->total);
+    proof->tip.height = link == nullptr ? 0 : link->height;
+    proof->tip.work = u256_from_u64(link == nullptr ? 0 : link->total);
     proof->from_height = proof->tip.height;
     toy->proofs++;
     toy->proofs_begun++;
@@ -178,7 +178,7 @@ static enum chain_proof_result toy_proof_step(struct chain_proof *proof, const u
     if (memcmp(skeleton, proof->tip.id.bytes, 32) != 0 || height != proof->tip.height + 1 ||
         work == 0)
         return CHAIN_PROOF_BAD;
-    if (map_find(proof->toy->headers, &coin) == NULL) {
+    if (map_find(proof->toy->headers, &coin) == nullptr) {
         state->header = coin;
         return CHAIN_PROOF_LACKS_HEADER;
     }
@@ -186,7 +186,7 @@ static enum chain_proof_result toy_proof_step(struct chain_proof *proof, const u
         proof->capacity = proof->capacity == 0 ? 64 : proof->capacity * 2;
         proof->ids = realloc(proof->ids, proof->capacity * sizeof *proof->ids);
         proof->works = realloc(proof->works, proof->capacity * sizeof *proof->works);
-        assert(proof->ids != NULL && proof->works != NULL);
+        assert(proof->ids != nullptr && proof->works != nullptr);
     }
     struct u256 added = u256_from_u64(work);
     sha256d_80(skeleton, &proof->tip.id);
@@ -224,10 +224,10 @@ static enum found toy_proof_accept(void *context, const struct chain_proof *proo
     if (toy->window == 0 || proof->tip.height - proof->from_height <= toy->window)
         return FOUND_YES;
     plan->height = proof->tip.height - toy->window + 1;
-    struct toy_share *anchor = NULL;
+    struct toy_share *anchor = nullptr;
     for (size_t i = 0; proof->from_height + 1 + i < plan->height; i++) {
         struct toy_share *link = calloc(1, sizeof *link);
-        assert(link != NULL);
+        assert(link != nullptr);
         link->id = proof->ids[i];
         link->height = proof->from_height + 1 + (uint32_t)i;
         link->work = proof->works[i];

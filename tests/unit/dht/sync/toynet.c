@@ -22,7 +22,7 @@ struct now toynet_now(const struct sync_toynet *toynet)
 struct sync_toynet *toynet_new(size_t count)
 {
     struct sync_toynet *toynet = calloc(1, sizeof *toynet);
-    assert(toynet != NULL && count <= TOYNET_NODES_MAX);
+    assert(toynet != nullptr && count <= TOYNET_NODES_MAX);
     toynet->count = count;
     toynet->ms = TOYNET_START_MS;
     for (size_t i = 0; i < count; i++) {
@@ -53,7 +53,7 @@ static void post(struct sync_toynet *toynet, size_t from, size_t to, uint8_t typ
 {
     struct toynet_node *node = &toynet->nodes[from];
     struct toynet_message *message = malloc(sizeof *message + bytes->size);
-    assert(message != NULL);
+    assert(message != nullptr);
     int64_t start = node->busy_until_ms > toynet->ms ? node->busy_until_ms : toynet->ms;
     if (node->bytes_ms > 0)
         node->busy_until_ms = start + (int64_t)(bytes->size / node->bytes_ms);
@@ -132,7 +132,7 @@ void toynet_add_sync(struct sync_toynet *toynet, size_t number)
                    .voters = list_voters},
     };
     node->sync = sync_new(&config);
-    assert(node->sync != NULL);
+    assert(node->sync != nullptr);
 }
 
 static void greet(struct sync_toynet *toynet, size_t from, size_t to)
@@ -146,7 +146,7 @@ static void become_peer(struct sync_toynet *toynet, size_t of, size_t number)
 {
     struct toynet_node *node = &toynet->nodes[of];
     node->is_connected[number] = true;
-    if (node->sync == NULL)
+    if (node->sync == nullptr)
         return;
     bool is_taken = sync_peer_opened(node->sync, (uint32_t)number + 1, toynet_now(toynet));
     assert(is_taken);
@@ -170,7 +170,7 @@ void toynet_disconnect(struct sync_toynet *toynet, size_t a, size_t b)
     for (size_t i = 0; i < 2; i++) {
         struct toynet_node *node = &toynet->nodes[ends[i]];
         node->is_connected[ends[1 - i]] = false;
-        if (node->sync != NULL)
+        if (node->sync != nullptr)
             sync_peer_closed(node->sync, (uint32_t)ends[1 - i] + 1, toynet_now(toynet));
     }
 }
@@ -224,7 +224,7 @@ static void deliver(struct sync_toynet *toynet, const struct toynet_message *byt
         answer(toynet, node, bytes->from, &message);
         return;
     }
-    if (node->sync == NULL)
+    if (node->sync == nullptr)
         return;
     sync_receive(node->sync, (uint32_t)bytes->from + 1, &message, toynet_now(toynet));
     note(node);
@@ -234,7 +234,7 @@ static int64_t next_ms(const struct sync_toynet *toynet)
 {
     int64_t next = flights_next_ms(&toynet->flights);
     for (size_t i = 0; i < toynet->count; i++) {
-        if (toynet->nodes[i].sync == NULL)
+        if (toynet->nodes[i].sync == nullptr)
             continue;
         int64_t deadline = sync_next_deadline(toynet->nodes[i].sync).ms;
         next = deadline < next ? deadline : next;
@@ -246,7 +246,7 @@ static void tick_all(struct sync_toynet *toynet)
 {
     for (size_t i = 0; i < toynet->count; i++) {
         struct toynet_node *node = &toynet->nodes[i];
-        if (node->sync == NULL || sync_next_deadline(node->sync).ms > toynet->ms)
+        if (node->sync == nullptr || sync_next_deadline(node->sync).ms > toynet->ms)
             continue;
         sync_tick(node->sync, toynet_now(toynet));
         note(node);

@@ -19,7 +19,7 @@ struct toynet_node {
     size_t number;
     struct toy_chain toy;
     struct network_chain served; // table for answering requests
-    struct sync *sync;           // NULL: only answers requests
+    struct sync *sync;           // nullptr: only answers requests
     bool is_connected[TOYNET_NODES_MAX];
     struct chain_tip claim; // tip claimed in HELLO; initially the real one
     int64_t latency_ms;

@@ -100,5 +100,5 @@ UNIT_TEST(shared_bytes_live_as_long_as_somebody_holds_them)
     assert_int_equal(bytes->size, 12);
     assert_memory_equal(bytes->data, "twelve bytes", 12);
     shared_bytes_release(bytes);
-    shared_bytes_release(NULL);
+    shared_bytes_release(nullptr);
 }

@@ -45,8 +45,8 @@ static inline void end_opened(void *context, const struct node_record *record, s
 {
     struct end *end = context;
     end->opened++;
-    end->has_record = record != NULL;
-    if (record != NULL)
+    end->has_record = record != nullptr;
+    if (record != nullptr)
         end->record = *record;
 }
 
@@ -91,7 +91,7 @@ static const struct transport_events end_events = {end_opened, end_received, end
 static inline struct end *end_new(uint64_t seed)
 {
     struct end *end = calloc(1, sizeof *end);
-    if (end == NULL)
+    if (end == nullptr)
         abort();
     end->seeded.state = seed + 10;
     end->env = seeded_env(&end->seeded);
@@ -216,7 +216,7 @@ static inline void raw_call(struct raw_end *raw, struct end *listener,
     };
     noise_init(&raw->noise, &config);
     struct buffer out = buffer_init_fixed(room, sizeof room);
-    noise_write(&raw->noise, NULL, 0, &out);
+    noise_write(&raw->noise, nullptr, 0, &out);
     transport_receive(listener->transport, out.data, out.size, end_now(0));
     struct buffer answer = end_pull(listener, end_now(0));
     if (answer.size != TRANSPORT_HANDSHAKE_2 ||

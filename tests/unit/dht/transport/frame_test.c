@@ -63,7 +63,7 @@ UNIT_TEST(frames_are_those_of_another_implementation_over_two_rekeys)
     seal_all(&stream);
     hex_encode(stream.bytes.data, strlen(first_frame_hex) / 2, hex);
     assert_string_equal(hex, first_frame_hex);
-    crypto_generichash(hash, sizeof hash, stream.bytes.data, stream.bytes.size, NULL, 0);
+    crypto_generichash(hash, sizeof hash, stream.bytes.data, stream.bytes.size, nullptr, 0);
     hex_encode(hash, sizeof hash, hex);
     assert_string_equal(hex, stream_hash_hex);
     buffer_clear(&stream.bytes);

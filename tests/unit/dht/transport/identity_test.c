@@ -107,7 +107,7 @@ UNIT_TEST(puzzle_counts_exactly_the_leading_zero_bits)
         memcpy(bytes + 8, identity.sign_key.bytes, 32);
         for (unsigned i = 0; i < 8; i++)
             bytes[40 + i] = (uint8_t)(nonce >> 8 * i);
-        crypto_generichash(hash, 32, bytes, sizeof bytes, NULL, 0);
+        crypto_generichash(hash, 32, bytes, sizeof bytes, nullptr, 0);
         unsigned zeros = 0;
         while ((hash[zeros / 8] >> (7 - zeros % 8) & 1) == 0)
             zeros++;

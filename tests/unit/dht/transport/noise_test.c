@@ -7,7 +7,7 @@
 
 #define MESSAGES_MAX 6
 
-// All values in hex; NULL if the vector does not contain one.
+// All values in hex; nullptr if the vector does not contain one.
 struct vector {
     const char *prologue;
     const char *psk;
@@ -97,11 +97,11 @@ struct pair {
 static void open_pair(struct pair *pair, const struct vector *vector)
 {
     struct bytes prologue = from_hex(vector->prologue);
-    struct bytes psk = from_hex(vector->psk == NULL ? "" : vector->psk);
+    struct bytes psk = from_hex(vector->psk == nullptr ? "" : vector->psk);
     struct bytes resp_static = from_hex(vector->resp_static);
     uint8_t resp_public[32];
     crypto_scalarmult_base(resp_public, resp_static.data);
-    if (vector->resp_public != NULL)
+    if (vector->resp_public != nullptr)
         assert_memory_equal(resp_public, from_hex(vector->resp_public).data, 32);
     for (unsigned i = 0; i < 2; i++) {
         bool is_initiator = i == NOISE_INITIATOR;
@@ -114,11 +114,11 @@ static void open_pair(struct pair *pair, const struct vector *vector)
             .role = (enum noise_role)i,
             .prologue = prologue.data,
             .prologue_size = prologue.size,
-            .psk = vector->psk == NULL ? NULL : psk.data,
+            .psk = vector->psk == nullptr ? nullptr : psk.data,
             .static_secret = secret.data,
             .static_key = public_key,
             .ephemeral_secret = ephemeral.data,
-            .remote_static = is_initiator ? resp_public : NULL,
+            .remote_static = is_initiator ? resp_public : nullptr,
         };
         noise_init(&pair->sides[i], &config);
     }
@@ -156,8 +156,8 @@ static void seal(const uint8_t key[32], uint64_t number, const struct bytes *pla
     uint8_t nonce[12];
     unsigned long long size;
     noise_nonce(number, nonce);
-    crypto_aead_chacha20poly1305_ietf_encrypt(out->data, &size, plain->data, plain->size, NULL, 0,
-                                              NULL, nonce, key);
+    crypto_aead_chacha20poly1305_ietf_encrypt(out->data, &size, plain->data, plain->size, nullptr,
+                                              0, nullptr, nonce, key);
     out->size = (size_t)size;
 }
 
@@ -172,11 +172,11 @@ static void replay_transport(const struct pair *pair, const struct vector *vecto
     assert_memory_equal(keys[0].send, keys[1].receive, 32);
     assert_memory_equal(keys[0].receive, keys[1].send, 32);
     assert_memory_equal(keys[0].hash, keys[1].hash, NOISE_HASH_SIZE);
-    if (vector->hash != NULL)
+    if (vector->hash != nullptr)
         assert_memory_equal(keys[0].hash, from_hex(vector->hash).data, NOISE_HASH_SIZE);
     for (unsigned i = 0; i < MESSAGES_MAX - NOISE_MESSAGES; i++) {
         const char *const *message = vector->messages[NOISE_MESSAGES + i];
-        if (message[0] == NULL)
+        if (message[0] == nullptr)
             break;
         struct bytes plain = from_hex(message[0]);
         struct bytes expected = from_hex(message[1]);
@@ -218,7 +218,7 @@ static unsigned taken_with_altered_bit(const struct vector *vector, unsigned mes
             wire.data[bit / 8] ^= (uint8_t)(1 << bit % 8);
         if (!noise_read(reader, wire.data, wire.size, read.data, &read.size)) {
             assert_false(noise_is_our_turn(reader));
-            assert_false(noise_write(reader, NULL, 0, &(struct buffer){.is_fixed = true}));
+            assert_false(noise_write(reader, nullptr, 0, &(struct buffer){.is_fixed = true}));
             return i;
         }
     }
@@ -305,7 +305,7 @@ UNIT_TEST(keys_that_make_every_secret_zero_are_refused)
     };
     struct buffer out = buffer_init_fixed(room, sizeof room);
     noise_init(&handshake, &config);
-    assert_false(noise_write(&handshake, NULL, 0, &out));
+    assert_false(noise_write(&handshake, nullptr, 0, &out));
     assert_int_equal(out.size, 0);
 }
 
@@ -316,14 +316,14 @@ UNIT_TEST(nobody_speaks_out_of_turn)
     size_t size;
     struct buffer out = buffer_init_fixed(room, sizeof room);
     open_pair(&pair, &xk);
-    assert_false(noise_write(&pair.sides[NOISE_RESPONDER], NULL, 0, &out));
+    assert_false(noise_write(&pair.sides[NOISE_RESPONDER], nullptr, 0, &out));
     open_pair(&pair, &xk);
     assert_false(noise_read(&pair.sides[NOISE_INITIATOR], room, 48, room, &size));
     open_pair(&pair, &xk);
     replay_handshake(&pair, &xk);
     assert_true(noise_is_done(&pair.sides[0]) && noise_is_done(&pair.sides[1]));
     assert_memory_equal(pair.sides[1].remote_static, pair.sides[0].static_key, 32);
-    assert_false(noise_write(&pair.sides[NOISE_RESPONDER], NULL, 0, &out));
+    assert_false(noise_write(&pair.sides[NOISE_RESPONDER], nullptr, 0, &out));
     assert_false(noise_is_done(&pair.sides[NOISE_RESPONDER]));
 }
 

@@ -53,7 +53,7 @@ static void speak_as_the_other_implementation(struct end *a, struct end *b, cons
     shared_bytes_release(shared);
     transport_pull(a->transport, &wire, SIZE_MAX, end_now(0));
     transport_receive(b->transport, wire.data + before, wire.size - before, end_now(0));
-    crypto_generichash(hash, sizeof hash, wire.data, wire.size, NULL, 0);
+    crypto_generichash(hash, sizeof hash, wire.data, wire.size, nullptr, 0);
     hex_encode(hash, sizeof hash, hex);
     assert_string_equal(hex, hash_hex);
     assert_int_equal(b->messages_count, 601);
@@ -202,7 +202,7 @@ UNIT_TEST(full_queue_refuses_bulk_first_and_urgent_last)
         stats = transport_stats(a->transport);
         assert_int_equal(stats.queued_bytes, TRANSPORT_QUEUE_BYTES / 8 * eighths[lane]);
     }
-    assert_false(transport_send(a->transport, TRANSPORT_LANE_URGENT, 50, NULL, 0));
+    assert_false(transport_send(a->transport, TRANSPORT_LANE_URGENT, 50, nullptr, 0));
     end_settle(a, b, SIZE_MAX, end_now(0));
     stats = transport_stats(a->transport);
     assert_int_equal(stats.queued_bytes, 0);
@@ -474,10 +474,10 @@ UNIT_TEST(receiving_nothing_changes_nothing)
     struct end *a;
     struct end *b;
     end_pair(&a, &b);
-    transport_receive(b->transport, NULL, 0, end_now(0));
+    transport_receive(b->transport, nullptr, 0, end_now(0));
     assert_true(transport_send(a->transport, TRANSPORT_LANE_SHARE, 20, "share", 5));
     end_carry(a, b, SIZE_MAX, end_now(0));
-    transport_receive(b->transport, NULL, 0, end_now(0));
+    transport_receive(b->transport, nullptr, 0, end_now(0));
     assert_int_equal(b->messages_count, 1);
     assert_int_equal(b->closed, 0);
     end_free(a);

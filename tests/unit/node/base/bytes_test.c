@@ -77,9 +77,9 @@ UNIT_TEST(views_of_huge_sizes_do_not_wrap)
 
 UNIT_TEST(empty_source_gives_empty_views_only)
 {
-    struct reader reader = reader_init(NULL, 0);
+    struct reader reader = reader_init(nullptr, 0);
     read_view(&reader, 0);
-    read_bytes(&reader, NULL, 0);
+    read_bytes(&reader, nullptr, 0);
     assert_true(reader_is_done(&reader));
     assert_int_equal(read_u8(&reader), 0);
     assert_true(reader.failed);

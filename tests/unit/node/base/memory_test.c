@@ -21,7 +21,7 @@ UNIT_TEST(compiler_knows_the_size_of_each_allocation)
 {
     volatile size_t count = 3;
     uint32_t *made = memory_new(count, sizeof *made), *copy = memory_copy(made, 8);
-    uint32_t *resized = memory_resize(NULL, count, 5);
+    uint32_t *resized = memory_resize(nullptr, count, 5);
     assert_int_equal(__builtin_dynamic_object_size(made, 0), 12);
     assert_int_equal(__builtin_dynamic_object_size(copy, 0), 8);
     assert_int_equal(__builtin_dynamic_object_size(resized, 0), 15);
@@ -32,7 +32,7 @@ UNIT_TEST(compiler_knows_the_size_of_each_allocation)
 
 UNIT_TEST(full_array_doubles_and_keeps_its_elements)
 {
-    uint32_t *array = NULL;
+    uint32_t *array = nullptr;
     size_t capacity = 0;
     for (uint32_t i = 0; i < 1000; i++) {
         array = memory_grow(array, i, &capacity, sizeof *array);
@@ -49,8 +49,8 @@ UNIT_TEST(array_whose_size_overflows_ends_the_program)
     pid_t child = fork();
     if (child == 0) {
         signal(SIGABRT, SIG_DFL);
-        if (freopen("/dev/null", "w", stderr) != NULL)
-            free(memory_resize(NULL, SIZE_MAX / 8, 16));
+        if (freopen("/dev/null", "w", stderr) != nullptr)
+            free(memory_resize(nullptr, SIZE_MAX / 8, 16));
         _exit(0);
     }
     int status = 0;

@@ -133,7 +133,7 @@ static bool start(struct fixture *fixture, struct store *store, bool is_live)
 {
     struct error error = {};
     struct log *log = test_log_new(&fixture->lines, LOG_INFO);
-    const struct env env = {fill, NULL, log};
+    const struct env env = {fill, nullptr, log};
     struct intake intake = {.env = &env,
                             .log = log,
                             .data = fixture->data.path,
@@ -177,7 +177,7 @@ static void assert_same_records(struct store *left, struct store *right)
 static bool has_gap(const struct fixture *fixture, struct store *store, enum gap_cause cause)
 {
     struct gaps gaps;
-    const struct env env = {fill, NULL, NULL};
+    const struct env env = {fill, nullptr, nullptr};
     struct sharechain *chain =
         sharechain_new(&env, &fixture->pool, store, &(struct sharechain_events){});
     struct ledger *ledger = ledger_new(&env, chain, store, 0);
@@ -384,10 +384,10 @@ UNIT_TEST(store_of_an_unknown_pool_is_a_gap_and_mixes_no_coins, set_up, tear_dow
 UNIT_TEST(each_chain_has_a_record_number_of_its_own)
 {
     size_t count = 0;
-    for (size_t i = 0; chain_params_row(i) != NULL; i++, count++)
+    for (size_t i = 0; chain_params_row(i) != nullptr; i++, count++)
         assert_ptr_equal(chain_params_by_record_number(chain_params_row(i)->record_number),
                          chain_params_row(i));
-    for (size_t i = 0; aux_chain_row(i) != NULL; i++, count++)
+    for (size_t i = 0; aux_chain_row(i) != nullptr; i++, count++)
         assert_ptr_equal(chain_params_by_record_number(aux_chain_row(i)->params.record_number),
                          &aux_chain_row(i)->params);
     assert_int_equal(COINS_COUNT + count, COINS_RECORDED_MAX);

@@ -36,7 +36,7 @@ static void on_accepted(void *context, struct net_connection *connection)
 static void on_answered(void *context, struct json *answer, const struct error *)
 {
     struct test *test = context;
-    test->is_answered = answer != NULL;
+    test->is_answered = answer != nullptr;
     json_free(answer);
     net_loop_stop(test->loop);
 }

@@ -94,7 +94,7 @@ UNIT_TEST(only_the_form_that_litecoin_shares_with_bitcoin_is_old)
     static const char bitcoin[] = "3CNHUhP3uyB9EUtRLsmvFUmvGdjGdkTxJw";
     static const char test[] = "2N3vVYSK5XRgVSGWy21PnsRmBUywSQNdCsf";
     const struct chain_params *params;
-    for (size_t i = 0; (params = address_known_coin(i)) != NULL; i++) {
+    for (size_t i = 0; (params = address_known_coin(i)) != nullptr; i++) {
         bool is_test =
             params->code == CHAIN_LITECOIN_REGTEST || params->code == CHAIN_DEVCHAIN_SCRYPT;
         assert_int_equal(address_is_old_form(params, bitcoin, strlen(bitcoin)),
@@ -285,7 +285,7 @@ static void assert_only_chain(const struct chain_params *own, const char *text,
 {
     const struct chain_params *chain;
     struct script script;
-    for (size_t i = 0; (chain = address_known_coin(i)) != NULL; i++) {
+    for (size_t i = 0; (chain = address_known_coin(i)) != nullptr; i++) {
         assert_int_equal(address_decode(chain, text, strlen(text), &script),
                          chain == own ? ADDRESS_OK : ADDRESS_OTHER_CHAIN);
         assert_true(chain != own || script_equal(&script, expected));

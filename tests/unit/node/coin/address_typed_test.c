@@ -68,7 +68,7 @@ static void assert_explained(const char *chain, const char *text, const char *re
 {
     struct error why;
     address_typed_explain(chain_params_by_name(chain), text, &why);
-    if (strstr(why.text, reason) == NULL)
+    if (strstr(why.text, reason) == nullptr)
         fail_msg("%s on %s: \"%s\" does not say \"%s\"", text, chain, why.text, reason);
     for (size_t i = 0; why.text[i] != '\0'; i++) // it goes into a JSON string as it is
         assert_true(why.text[i] >= ' ' && why.text[i] < 0x7f && why.text[i] != '"' &&
@@ -128,7 +128,7 @@ UNIT_TEST(kinds_that_can_be_paid_are_listed_by_coin)
 {
     const struct chain_params *params;
     assert_explained("bitcoin", "x", "; use a bitcoin address that begins with bc1q, bc1p, 1 or 3");
-    for (size_t i = 0; (params = chain_params_row(i)) != NULL; i++) {
+    for (size_t i = 0; (params = chain_params_row(i)) != nullptr; i++) {
         for (int fill = 0; fill <= 0xff; fill += 0xff) {
             uint8_t hash[32];
             memset(hash, fill, sizeof(hash));
@@ -139,7 +139,7 @@ UNIT_TEST(kinds_that_can_be_paid_are_listed_by_coin)
                 char text[ADDRESS_SIZE_MAX];
                 assert_true(address_encode(params, &scripts[j], text));
                 const char *prefix = j < 2 ? params->cashaddr_prefix : params->bech32_prefix;
-                text[prefix == NULL ? 1 : strlen(prefix) + 2] = '\0';
+                text[prefix == nullptr ? 1 : strlen(prefix) + 2] = '\0';
                 assert_non_null(strstr(params->address_beginnings, text));
             }
         }
@@ -278,12 +278,12 @@ static void check_schemes(const struct chain_params *params, const char *own)
 UNIT_TEST(each_chain_accepts_only_the_uri_scheme_of_its_coin)
 {
     const struct chain_params *params;
-    for (size_t i = 0; (params = chain_params_row(i)) != NULL; i++)
-        check_schemes(params, params->cashaddr_prefix != NULL ? ""
-                              : params->pow == POW_SCRYPT     ? "litecoin"
-                                                              : "bitcoin");
+    for (size_t i = 0; (params = chain_params_row(i)) != nullptr; i++)
+        check_schemes(params, params->cashaddr_prefix != nullptr ? ""
+                              : params->pow == POW_SCRYPT        ? "litecoin"
+                                                                 : "bitcoin");
     assert_explained("bitcoin", "http://" SEGWIT, "before the colon is not valid");
-    for (size_t i = 0; aux_chain_row(i) != NULL; i++)
+    for (size_t i = 0; aux_chain_row(i) != nullptr; i++)
         check_schemes(&aux_chain_row(i)->params, "dogecoin");
 }
 

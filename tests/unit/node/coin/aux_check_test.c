@@ -50,7 +50,7 @@ static void assert_fault(const struct aux_spec *spec, const char *expected)
     struct hash256 pow = proof_of_work(&block, txs_size(spec));
     const char *fault = aux_block_fault(block.data, block.size, &pow);
     buffer_clear(&block);
-    if (expected == NULL)
+    if (expected == nullptr)
         assert_null(fault);
     else
         assert_string_equal(fault, expected);
@@ -59,11 +59,11 @@ static void assert_fault(const struct aux_spec *spec, const char *expected)
 UNIT_TEST(good_block_has_no_fault)
 {
     struct aux_spec spec = usual();
-    assert_fault(&spec, NULL);
+    assert_fault(&spec, nullptr);
     spec.parent_branch = 0;
     spec.zeros = 20;
     spec.tail = 13; // an extranonce
-    assert_fault(&spec, NULL);
+    assert_fault(&spec, nullptr);
 }
 
 UNIT_TEST(each_fault_is_named)

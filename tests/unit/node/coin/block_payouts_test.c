@@ -13,8 +13,8 @@ static void write_coinbase(int64_t height, bool is_solo, struct coinbase_output 
         paid[i].amount = 1000 + i;
         assert_true(script_witness(0, program, sizeof(program), &paid[i].script));
     }
-    coinbase_write_prefix(&(struct coinbase_spec){height, NULL, paid, count, &hash, is_solo, false},
-                          out);
+    coinbase_write_prefix(
+        &(struct coinbase_spec){height, nullptr, paid, count, &hash, is_solo, false}, out);
     coinbase_write_tail(&hash, extranonce, height, out);
 }
 

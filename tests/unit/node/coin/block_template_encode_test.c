@@ -42,7 +42,7 @@ static struct encoded encode(const struct block_template *made)
 static bool decodes(const uint8_t *bytes, size_t size)
 {
     struct block_template *made = block_template_decode(bytes, size, &lender);
-    bool is_made = made != NULL;
+    bool is_made = made != nullptr;
     block_template_release(made);
     return is_made;
 }

@@ -57,7 +57,7 @@ UNIT_TEST(tight_sigops_drop_what_has_them_and_its_dependants)
 UNIT_TEST(limits_of_consensus_hold_where_none_are_named)
 {
     struct source source = usual();
-    source.weightlimit = NULL;
+    source.weightlimit = nullptr;
     source.sigoplimit = "null";
     source.coinbase.weight = 4000000 - FRAME_WEIGHT - FIRST_WEIGHT - SECOND_WEIGHT;
     source.coinbase.sigops = 80000 - 13;
@@ -83,11 +83,11 @@ UNIT_TEST(template_without_segwit_has_room_for_a_megabyte)
     source.chain = "dogecoin";
     source.version = "6422532";
     source.rules = "['csv']";
-    source.default_witness_commitment = NULL;
+    source.default_witness_commitment = nullptr;
     source.transactions = LIST_1(FIRST("'depends':[],'fee':700,'sigops':2"));
     source.coinbasevalue = "1000000000700";
     source.sigoplimit = "20000";
-    source.weightlimit = NULL;
+    source.weightlimit = nullptr;
     source.coinbase.weight = 4 * (1000000 - FRAME_WEIGHT / 4) - FIRST_WEIGHT;
     struct block_template *made = parse_good(&source);
     assert_int_equal(made->version, 0x00620004);
@@ -139,7 +139,7 @@ static struct source litecoin(void)
     source.chain = "litecoin";
     source.bits = "'1e0fffff'";
     source.rules = "['csv','!segwit','taproot','mweb']";
-    source.default_witness_commitment = NULL;
+    source.default_witness_commitment = nullptr;
     source.transactions = LIST_3(FIRST("'depends':[],'fee':700,'sigops':8"),
                                  SECOND("'depends':[],'fee':300,'sigops':5"),
                                  HOGEX("'depends':[],'fee':0,'sigops':0"));
@@ -180,7 +180,7 @@ UNIT_TEST(extension_block_keeps_its_hogex_and_what_that_spends)
 UNIT_TEST(extension_block_must_be_there_when_its_rule_is)
 {
     struct source source = litecoin();
-    source.mweb = NULL;
+    source.mweb = nullptr;
     assert_refused(&source, TEMPLATE_MALFORMED, "mweb");
     source.mweb = "''";
     assert_refused(&source, TEMPLATE_MALFORMED, "mweb");
@@ -190,12 +190,12 @@ UNIT_TEST(extension_block_must_be_there_when_its_rule_is)
     assert_refused(&source, TEMPLATE_MALFORMED, "mweb");
     source = litecoin();
     source.transactions = "[]";
-    source.default_witness_commitment = NULL;
+    source.default_witness_commitment = nullptr;
     assert_refused(&source, TEMPLATE_MALFORMED, "mweb");
     // Without an active rule, or with daemons that do not support it, there is no extension.
     source = litecoin();
     source.rules = "['!segwit']";
-    source.mweb = NULL;
+    source.mweb = nullptr;
     struct block_template *made = parse_good(&source);
     assert_null(made->mweb);
     block_template_release(made);

@@ -17,7 +17,7 @@ static struct source sorted(void)
 {
     struct source source = usual();
     source.chain = "bitcoincash";
-    source.rules = source.default_witness_commitment = source.weightlimit = NULL;
+    source.rules = source.default_witness_commitment = source.weightlimit = nullptr;
     source.sigoplimit = "226950";
     source.sizelimit = "32000000";
     source.transactions = LIST_1(PAYMENT("'fee':1000,'sigops':1"));
@@ -177,7 +177,7 @@ UNIT_TEST(transaction_beyond_the_daemons_limit_is_dropped)
     assert_mined(&source, 0, 1);
     source.coinbase.weight = 4 * (COINBASE_SIZE + PAYMENT_SIZE + 1);
     assert_refused(&source, TEMPLATE_TOO_LARGE, "sizelimit");
-    source.sizelimit = NULL;
+    source.sizelimit = nullptr;
     assert_mined(&source, 1, 0);
     source.sizelimit = "'large'";
     assert_refused(&source, TEMPLATE_MALFORMED, "sizelimit");

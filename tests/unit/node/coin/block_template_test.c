@@ -75,16 +75,16 @@ UNIT_TEST(commitment_is_due_when_segwit_is_active)
     const char *commitment = "'" HEAD COMMITMENT_ONE "'";
     assert_true(has_witness("['!segwit']", commitment, one_tx));
     assert_true(has_witness("['segwit']", commitment, one_tx));
-    assert_true(has_witness(NULL, commitment, one_tx));
+    assert_true(has_witness(nullptr, commitment, one_tx));
     assert_true(has_witness("null", commitment, one_tx));
     // bcoin sends a commitment before the rule is active, when a block with a witness is invalid.
     assert_false(has_witness("['csv']", commitment, one_tx));
     assert_false(has_witness("[]", commitment, one_tx));
-    assert_false(has_witness("['!segwit']", NULL, one_tx));
-    assert_false(has_witness(NULL, NULL, one_tx));
+    assert_false(has_witness("['!segwit']", nullptr, one_tx));
+    assert_false(has_witness(nullptr, nullptr, one_tx));
     // A block with witnesses is invalid without a commitment.
-    assert_true(has_witness("['!segwit']", NULL, TWO_TXS));
-    assert_true(has_witness(NULL, "null", TWO_TXS));
+    assert_true(has_witness("['!segwit']", nullptr, TWO_TXS));
+    assert_true(has_witness(nullptr, "null", TWO_TXS));
 }
 
 UNIT_TEST(daemon_that_commits_to_something_else_is_refused)
@@ -105,11 +105,11 @@ static void set_member(struct source *source, size_t offset, const char *value)
     memcpy((char *)source + offset, &value, sizeof value);
 }
 
-// Replaces one member of the usual template by each of the values; NULL ends the list.
+// Replaces one member of the usual template by each of the values; nullptr ends the list.
 static void assert_refused_values(size_t member_offset, const char *field,
                                   const char *const *values)
 {
-    for (; *values != NULL; values++) {
+    for (; *values != nullptr; values++) {
         struct source source = usual();
         set_member(&source, member_offset, *values);
         assert_refused(&source, TEMPLATE_MALFORMED, field);
@@ -118,7 +118,7 @@ static void assert_refused_values(size_t member_offset, const char *field,
 
 #define ASSERT_REFUSED(member, ...)                                                                \
     assert_refused_values(offsetof(struct source, member), #member,                                \
-                          (const char *const[]){__VA_ARGS__, NULL})
+                          (const char *const[]){__VA_ARGS__, nullptr})
 
 UNIT_TEST(malformed_fields_are_refused_by_name)
 {
@@ -169,7 +169,7 @@ UNIT_TEST(missing_fields_are_refused_but_for_the_optional_ones)
         struct source source = usual();
         struct block_template *made;
         const char *field;
-        set_member(&source, members[i].offset, NULL);
+        set_member(&source, members[i].offset, nullptr);
         assert_int_equal(parse(&source, &made, &field),
                          members[i].is_optional ? TEMPLATE_OK : TEMPLATE_MALFORMED);
         block_template_release(made);
@@ -195,8 +195,8 @@ UNIT_TEST(results_that_are_no_objects_are_refused)
 UNIT_TEST(absent_mintime_and_longpollid_have_safe_values)
 {
     struct source source = usual();
-    source.mintime = NULL;
-    source.longpollid = NULL;
+    source.mintime = nullptr;
+    source.longpollid = nullptr;
     struct block_template *made = parse_good(&source);
     assert_int_equal(made->min_time, made->time);
     assert_string_equal(made->longpoll_id, "");
@@ -305,7 +305,7 @@ UNIT_TEST(template_lives_until_its_last_reference_is_released)
     assert_txid(&made->txs[0], &txid);
     assert_memory_equal(made->txs[0].data, bytes, size);
     block_template_release(made);
-    block_template_release(NULL);
+    block_template_release(nullptr);
 }
 
 UNIT_TEST(saved_template_writes_the_same_block)

@@ -220,7 +220,7 @@ static enum template_result read_list(const char *text, struct template_txs *txs
     struct buffer quoted;
     struct json *json = json_parse_quoted(text, &quoted);
     enum template_result result =
-        template_txs_read(json_root(json), NULL, chain_params_by_name("litecoin"), txs, field);
+        template_txs_read(json_root(json), nullptr, chain_params_by_name("litecoin"), txs, field);
     json_free(json);
     buffer_clear(&quoted);
     return result;
@@ -326,7 +326,7 @@ UNIT_TEST(hogex_is_refused_where_the_chain_has_none)
     struct json *json =
         json_parse_quoted(LIST_1(ENTRY(HOGEX_TX, "'depends':[],'sigops':0")), &quoted);
     assert_int_equal(
-        template_txs_read(json_root(json), NULL, chain_params_by_name("bitcoin"), &txs, &field),
+        template_txs_read(json_root(json), nullptr, chain_params_by_name("bitcoin"), &txs, &field),
         TEMPLATE_TX_BAD);
     assert_string_equal(field, "transactions[].data");
     json_free(json);

@@ -37,11 +37,11 @@ UNIT_TEST(unknown_names_and_codes_find_nothing)
 
 UNIT_TEST(every_row_names_a_daemon_and_a_chain_of_it)
 {
-    for (size_t i = 0; chain_params_row(i) != NULL; i++) {
+    for (size_t i = 0; chain_params_row(i) != nullptr; i++) {
         const struct chain_params *row = chain_params_row(i);
         assert_non_null(row->daemon_name);
-        assert_int_equal(row->bech32_prefix == NULL, row->cashaddr_prefix != NULL);
-        assert_int_equal(row->has_sorted_txs, row->daemon_size_option != NULL);
+        assert_int_equal(row->bech32_prefix == nullptr, row->cashaddr_prefix != nullptr);
+        assert_int_equal(row->has_sorted_txs, row->daemon_size_option != nullptr);
         assert_int_equal(row->bits_rule == BITS_ASERT, row->asert.half_life_s != 0);
         assert_non_null(row->rpc_chain_names[0]);
         assert_null(row->rpc_chain_names[3]);
@@ -52,7 +52,7 @@ UNIT_TEST(every_row_names_a_daemon_and_a_chain_of_it)
 
 static void assert_row_is_complete(const struct chain_params *row, enum chain_choice choice)
 {
-    assert_int_equal(row->title == NULL, row->coin == NULL);
+    assert_int_equal(row->title == nullptr, row->coin == nullptr);
     assert_int_not_equal(row->secret_version, 0);
     assert_int_not_equal(row->maturity, 0);
     assert_non_null(row->address_beginnings);
@@ -62,12 +62,12 @@ static void assert_row_is_complete(const struct chain_params *row, enum chain_ch
 UNIT_TEST(every_row_has_what_messages_need)
 {
     const struct chain_params *chain;
-    for (size_t i = 0; (chain = chain_params_row(i)) != NULL; i++) {
+    for (size_t i = 0; (chain = chain_params_row(i)) != nullptr; i++) {
         assert_row_is_complete(chain, CHAINS_ALL);
-        if (chain->usual_aux_chain != NULL)
+        if (chain->usual_aux_chain != nullptr)
             assert_int_equal(aux_chain_usual(chain)->params.pow, chain->pow);
     }
-    for (size_t i = 0; aux_chain_row(i) != NULL; i++) {
+    for (size_t i = 0; aux_chain_row(i) != nullptr; i++) {
         assert_row_is_complete(&aux_chain_row(i)->params, CHAINS_AUX);
         assert_non_null(aux_chain_row(i)->password_key);
     }
@@ -79,7 +79,7 @@ UNIT_TEST(every_row_refuses_a_wrong_address)
     static const char *const texts[] = {"x", "zz1wrong", "1111111111111111111111111111111111"};
     const struct chain_params *chain;
     struct script script;
-    for (size_t i = 0; (chain = chain_params_row(i)) != NULL; i++) {
+    for (size_t i = 0; (chain = chain_params_row(i)) != nullptr; i++) {
         for (size_t j = 0; j < sizeof texts / sizeof texts[0]; j++)
             assert_int_not_equal(address_decode(chain, texts[j], strlen(texts[j]), &script),
                                  ADDRESS_OK);

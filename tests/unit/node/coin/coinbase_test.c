@@ -112,11 +112,11 @@ static void prepare(const struct coinbase_case *source, struct prepared *out)
         assert_true(script_from_bytes(&out->outputs[i].script, bytes, size));
         out->outputs[i].amount = source->outputs[i].amount;
     }
-    if (source->aux != NULL) {
+    if (source->aux != nullptr) {
         unhex(source->aux, out->aux, sizeof out->aux);
         out->spec.aux = out->aux;
     }
-    if (source->commitment != NULL) {
+    if (source->commitment != nullptr) {
         out->commitment = wire_hash(source->commitment);
         out->spec.witness_commitment = &out->commitment;
     }

@@ -20,7 +20,7 @@ static inline struct json *json_parse_quoted(const char *text, struct buffer *qu
     write_text(quoted, text);
     assert_false(quoted->failed);
     uint8_t *end = quoted->data + quoted->size;
-    for (uint8_t *at = quoted->data; (at = memchr(at, '\'', (size_t)(end - at))) != NULL;)
+    for (uint8_t *at = quoted->data; (at = memchr(at, '\'', (size_t)(end - at))) != nullptr;)
         *at = '"';
     struct json *json = json_parse((const char *)quoted->data, quoted->size, 2000000);
     assert_non_null(json);

@@ -19,7 +19,7 @@ static void assert_cases(const struct price_case *cases, size_t count, bool is_v
         struct error error;
         const bool is_read = coin_prices_read(&prices, &input, &error);
         const char *result = !is_read ? error.text : prices.currency ? prices.currency : "none";
-        if (is_read != is_valid || strstr(result, each->result) == NULL)
+        if (is_read != is_valid || strstr(result, each->result) == nullptr)
             fail_msg("%s, %s: %s", each->file_name, each->text, result);
         prices_clear(&prices);
     }

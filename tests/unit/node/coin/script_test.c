@@ -44,7 +44,7 @@ UNIT_TEST(every_changed_opcode_and_size_is_another_script)
             bytes[opcodes[j]] ^= 0x02;
         }
     }
-    assert_int_equal(script_kind(NULL, 0), SCRIPT_OTHER);
+    assert_int_equal(script_kind(nullptr, 0), SCRIPT_OTHER);
 }
 
 UNIT_TEST(tails_of_the_old_kinds_are_looked_at)

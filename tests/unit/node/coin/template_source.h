@@ -30,7 +30,7 @@
 #define FIRST_WEIGHT  1100
 #define SECOND_WEIGHT 1042
 
-// The members of a template as JSON text; NULL omits one.
+// The members of a template as JSON text; nullptr omits one.
 struct source {
     const char *chain; // name of a chain or of an auxiliary chain
     const char *version;
@@ -75,7 +75,7 @@ static inline struct source usual(void)
 
 static inline void write_member(struct buffer *text, const char *name, const char *value)
 {
-    if (value != NULL)
+    if (value != nullptr)
         write_format(text, "%s'%s':%s", text->size > 1 ? "," : "", name, value);
 }
 
@@ -106,7 +106,7 @@ static inline void write_source(const struct source *source, struct buffer *text
 static inline const struct chain_params *params_of(const char *chain)
 {
     const struct aux_chain *aux = aux_chain_by_name(chain);
-    return aux != NULL ? &aux->params : chain_params_by_name(chain);
+    return aux != nullptr ? &aux->params : chain_params_by_name(chain);
 }
 
 static inline enum template_result parse(const struct source *source, struct block_template **made,

@@ -111,7 +111,7 @@ UNIT_TEST(every_truncation_is_refused)
             assert_false(is_readable(bytes, cut));
         assert_true(is_readable(bytes, size));
     }
-    assert_false(is_readable(NULL, 0));
+    assert_false(is_readable(nullptr, 0));
 }
 
 UNIT_TEST(transactions_in_a_row_are_read_one_by_one)

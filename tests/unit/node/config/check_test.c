@@ -18,7 +18,7 @@ struct fixture {
 static int set_up(void **state)
 {
     *state = calloc(1, sizeof(struct fixture));
-    return *state == NULL;
+    return *state == nullptr;
 }
 
 static int tear_down(void **state)
@@ -34,7 +34,7 @@ static int tear_down(void **state)
 
 static void assert_says(const struct fixture *fixture, const char *part)
 {
-    if (strstr(fixture->error.text, part) == NULL)
+    if (strstr(fixture->error.text, part) == nullptr)
         fail_msg("\"%s\" is not in \"%s\"", part, fixture->error.text);
 }
 

@@ -51,7 +51,7 @@ static inline void write_file(const struct fixture *fixture, const char *text)
 
 static inline void assert_says(const struct fixture *fixture, const char *part)
 {
-    if (strstr(fixture->error.text, part) == NULL)
+    if (strstr(fixture->error.text, part) == nullptr)
         fail_msg("\"%s\" is not in \"%s\"", part, fixture->error.text);
 }
 

@@ -41,23 +41,23 @@ UNIT_TEST(pool_is_read_as_a_device_shows_it)
 UNIT_TEST(url_gets_its_scheme_and_the_credentials)
 {
     static const struct {
-        const char *typed, *user, *password, *url; // url: NULL if it is refused
+        const char *typed, *user, *password, *url; // url: nullptr if it is refused
     } cases[] = {
         {"192.168.1.20:8332", "", "", "http://192.168.1.20:8332"},
         {"HTTP://Node.lan", "", "", "http://Node.lan"},
         {"https://a", "u", "p@:/", "https://u:p%40%3A%2F@a"},
         {"http://x:y@a", "u", "", "http://x:y@a"},
         {"", "", "", ""},
-        {"http://a:99999", "", "", NULL},
-        {"a\nupnp = 1", "", "", NULL},
-        {"rpcconnect=10.0.0.2", "", "", NULL},
+        {"http://a:99999", "", "", nullptr},
+        {"a\nupnp = 1", "", "", nullptr},
+        {"rpcconnect=10.0.0.2", "", "", nullptr},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         char url[CONFIG_TEXT_SIZE];
         struct error problem;
         snprintf(url, sizeof(url), "%s", cases[i].typed);
         bool is_read = typed_daemon_url(url, cases[i].user, cases[i].password, &problem);
-        assert_int_equal(is_read, cases[i].url != NULL);
+        assert_int_equal(is_read, cases[i].url != nullptr);
         if (is_read)
             assert_string_equal(url, cases[i].url);
     }

@@ -82,7 +82,7 @@ UNIT_TEST(stored_url_still_opens_and_stops_a_node_only_for_a_daemon, set_up, tea
         write_file(fixture, line);
         assert_true(config_setup_read(fixture->path, &fixture->config, &fixture->error));
         bool is_read = READ(fixture, "--pool", "p", "--config", fixture->path, "--data", data.path);
-        assert_int_equal(is_read, strstr(url_keys[k][0], "daemon") == NULL);
+        assert_int_equal(is_read, strstr(url_keys[k][0], "daemon") == nullptr);
         assert_int_equal(fixture->config.warnings.count, is_read);
         // As the restore of a backup reads it, on a new machine.
         assert_int_equal(config_read_with_setup(2, (const char *const[]){"--pool", "p"},

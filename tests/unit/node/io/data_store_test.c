@@ -63,7 +63,7 @@ static struct pool pool_of(uint8_t number)
 // Starts and stops a node. Pools have numbers from 1; `left` is that of leave-pool, or 0.
 static bool start(struct test *test, uint8_t number, uint8_t left)
 {
-    struct data_store data = {.store = NULL};
+    struct data_store data = {.store = nullptr};
     struct error error;
     const struct pool pool = pool_of(number), leaving = pool_of(left);
     pool_earlier_id(&leaving.id, test->config.leave_pool);

@@ -121,12 +121,12 @@ UNIT_TEST(check_refuses_only_an_unsuitable_file_system_and_leaves_no_file)
         struct error error;
         *next_error(cases[i].call) = cases[i].code;
         assert_int_equal(file_system_check(folder.path, &error), cases[i].passes);
-        assert_true(cases[i].passes || strstr(error.text, SHORTAGE_OF_FILE_SYSTEM) != NULL);
+        assert_true(cases[i].passes || strstr(error.text, SHORTAGE_OF_FILE_SYSTEM) != nullptr);
         assert_int_equal(rmdir(folder.path), 0);
     }
 }
 
-// `reason` is NULL if the listener must open.
+// `reason` is nullptr if the listener must open.
 static void listen_after(enum call call, int code, const char *reason)
 {
     const struct test_folder folder = test_folder_new();
@@ -137,7 +137,7 @@ static void listen_after(enum call call, int code, const char *reason)
     *next_error(call) = code;
     struct net_listener *listener =
         net_listener_open(loop, &(struct net_listen_options){.address = address}, &error);
-    assert_true(reason == NULL ? listener != NULL : strstr(error.text, reason) != NULL);
+    assert_true(reason == nullptr ? listener != nullptr : strstr(error.text, reason) != nullptr);
     net_listener_close(listener);
     net_loop_free(loop);
     test_folder_remove(&folder);
@@ -148,7 +148,7 @@ UNIT_TEST(socket_file_that_fails_names_its_cause)
     listen_after(CALL_BIND, EOPNOTSUPP, SHORTAGE_OF_FILE_SYSTEM);
     listen_after(CALL_BIND, EPERM, SHORTAGE_OF_FILE_SYSTEM);
     listen_after(CALL_BIND, ENOMEM, shortage_text(ENOMEM));
-    listen_after(CALL_THREAD, EAGAIN, NULL);
+    listen_after(CALL_THREAD, EAGAIN, nullptr);
 }
 
 UNIT_TEST(only_a_mark_without_a_process_is_a_crash)

@@ -51,7 +51,7 @@ UNIT_TEST(every_zone_agrees_with_the_c_library_also_after_its_last_change)
     char line[400];
     size_t count = 0;
     assert_non_null(table);
-    while (fgets(line, sizeof(line), table) != NULL) {
+    while (fgets(line, sizeof(line), table) != nullptr) {
         struct zone zone;
         if (line[0] == '#')
             continue;
@@ -89,7 +89,7 @@ static void assert_refused(const char *name, const char *reason)
 {
     struct zone zone;
     struct error error;
-    if (zone_file_read(name, &zone, &error) || strstr(error.text, reason) == NULL)
+    if (zone_file_read(name, &zone, &error) || strstr(error.text, reason) == nullptr)
         fail_msg("%s", name);
 }
 
@@ -139,5 +139,5 @@ UNIT_TEST(shortened_file_is_refused)
 int main(void)
 {
     unsetenv("TZDIR");
-    return unit_run("tests", NULL);
+    return unit_run("tests", nullptr);
 }

@@ -167,7 +167,7 @@ UNIT_TEST(headers_that_the_daemon_lacks_prove_nothing)
     fixture.clock_s = wall_seconds(net_loop_now(fixture.node.loop).wall) + 30 * 24 * HOUR;
     node_fixture_add_blocks(&fixture, 40);
     tips[1] = header_chain_best(headers);
-    clock_view(clock, NULL, &view);
+    clock_view(clock, nullptr, &view);
     assert_string_equal(view.text, "");
     for (size_t i = 0; i < 2; i++) {
         struct block_template *newest = node_fixture_template(

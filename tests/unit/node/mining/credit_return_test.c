@@ -12,7 +12,7 @@ static bool rests_again(const char *name, double erased_windows)
     struct pool pool;
     maker_env_init(&env, &random, 1);
     assert_true(pool_built_in_find(name, &pool));
-    struct sharechain *chain = sharechain_new(&env, &pool, NULL, NULL);
+    struct sharechain *chain = sharechain_new(&env, &pool, nullptr, nullptr);
     const struct level now = sharechain_coin_level(chain);
     struct credit_watch watch = {.env = &env,
                                  .chain = chain,

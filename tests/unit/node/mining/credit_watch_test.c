@@ -25,8 +25,8 @@ static int set_up(void **state)
     maker_pool(&test->pool, 30, 8);
     test->pool.easiest_bits = 0x2007ffff; // leaves room for grains
     assert_true(pool_finish(&test->pool, &error));
-    test->best = sharechain_new(&test->env, &test->pool, NULL, NULL);
-    test->side = sharechain_new(&test->env, &test->pool, NULL, NULL);
+    test->best = sharechain_new(&test->env, &test->pool, nullptr, nullptr);
+    test->side = sharechain_new(&test->env, &test->pool, nullptr, nullptr);
     test->watch = (struct credit_watch){.env = &test->env, .chain = test->best, .may_rest = true};
     return 0;
 }

@@ -44,9 +44,9 @@ static struct work_facts make_facts(unsigned n, unsigned own, unsigned aux)
                                n & 8,
                                (own + aux) % 11 < 4,
                                n & 16,
-                               stop == 3 ? "clock" : NULL,
-                               n & 32 ? "not synced" : NULL,
-                               stop == 4 ? "no jobs" : NULL};
+                               stop == 3 ? "clock" : nullptr,
+                               n & 32 ? "not synced" : nullptr,
+                               stop == 4 ? "no jobs" : nullptr};
 }
 
 static void check_coin(const struct coin_facts *facts, const struct coin_plan *plan)
@@ -68,17 +68,18 @@ static void check_jobs(const struct work_facts *facts, const struct work_plan *p
 {
     const struct coin_facts *own = &facts->coins[COIN_OWN];
     bool is_borrowed = plan->coins[COIN_OWN].source == WORK_SOURCE_PEERS;
-    bool is_solo = facts->not_synced != NULL || facts->is_resting || own->disagrees ||
+    bool is_solo = facts->not_synced != nullptr || facts->is_resting || own->disagrees ||
                    facts->is_in_doubt || facts->has_old_tips || facts->is_disk_full ||
                    facts->lacks_window ||
                    ((own->daemon == DAEMON_OFFER_BEHIND || own->is_forked || own->is_outdated) &&
                     !is_borrowed);
     if (plan->jobs != WORK_JOBS_NONE)
         assert_int_equal(plan->jobs, is_solo ? WORK_JOBS_SOLO : WORK_JOBS_POOL);
-    bool sends_away =
-        facts->is_site && (facts->is_disk_full ||
-                           (facts->not_synced != NULL && !facts->is_built_in && !own->disagrees));
-    bool must_stop = facts->is_drained || facts->wrong_clock != NULL || facts->no_jobs != NULL ||
+    bool sends_away = facts->is_site &&
+                      (facts->is_disk_full ||
+                       (facts->not_synced != nullptr && !facts->is_built_in && !own->disagrees));
+    bool must_stop = facts->is_drained || facts->wrong_clock != nullptr ||
+                     facts->no_jobs != nullptr ||
                      (own->daemon == DAEMON_OFFER_BEHIND && own->is_stalled && !own->disagrees &&
                       own->peers != PEERS_OFFER_UNTRIED);
     if (plan->coins[COIN_OWN].source == WORK_SOURCE_DAEMON && !own->is_refused)
@@ -102,7 +103,7 @@ static void check(struct work_facts facts)
 {
     const struct work_plan plan = plan_choose(&facts);
     enum work_supply one = plan.supply[STRATUM_ONE_COIN], both = plan.supply[STRATUM_BOTH_COINS];
-    assert_true(plan.text != NULL && plan_reason_code(plan.reason) != NULL);
+    assert_true(plan.text != nullptr && plan_reason_code(plan.reason) != nullptr);
     assert_true(facts.is_aux_required ? both >= one : both == one);
     if (!facts.has_had_aux_daemon && plan.jobs != WORK_JOBS_NONE)
         assert_true(both <= SUPPLY_RESERVE);

@@ -86,7 +86,7 @@ UNIT_TEST(block_that_overtakes_another_ends_its_trace, set_up, tear_down)
     stopwatch_template_seen(at(timed, 40));
     stopwatch_work_made(at(timed, 50), &(struct trace_block){.height = 2});
     stopwatch_sent(at(timed, 60));
-    stopwatch_work_made(at(timed, 65), NULL); // a new link
+    stopwatch_work_made(at(timed, 65), nullptr); // a new link
     stopwatch_sent(at(timed, 70));
     stopwatch_work_sent(at(timed, 80));
     stopwatch_work_sent(at(timed, 90));

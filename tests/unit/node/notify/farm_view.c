@@ -21,7 +21,7 @@ struct look farm_look(struct farm *farm)
 
 const char *view_find_ban(const struct view *, const struct view_worker *)
 {
-    return NULL;
+    return nullptr;
 }
 
 bool view_address_change(const struct view *, struct error *)
@@ -119,7 +119,7 @@ struct findings view_each_problem(const struct view *view, bool, view_problem_vi
         findings.of[kind][COIN_OWN] = findings.of[kind][COIN_AUX] = FINDING_ABSENT;
     if (view->farm->is_unchecked)
         findings.of[PROBLEM_SHARE_REFUSED][COIN_OWN] = FINDING_UNKNOWN;
-    for (size_t i = 0; i < PROBLEM_MAX && view->farm->problems[i] != NULL; i++) {
+    for (size_t i = 0; i < PROBLEM_MAX && view->farm->problems[i] != nullptr; i++) {
         const struct view_problem *problem = view->farm->problems[i];
         findings.of[problem->kind][problem->coin] = FINDING_PRESENT;
         visit(context, problem);
@@ -129,7 +129,7 @@ struct findings view_each_problem(const struct view *view, bool, view_problem_vi
 
 void view_each_alert(const struct view *view, bool, view_alert_visit *visit, void *context)
 {
-    if (view->farm->loss != NULL) // world_verdict has real alerts
+    if (view->farm->loss != nullptr) // world_verdict has real alerts
         visit(context, &(struct view_alert){
                            .code = view->farm->loss, .is_loss = true, .text = "", .advice = ""});
 }
@@ -139,9 +139,9 @@ void view_each_miner(const struct view *view, struct now, view_miner_visit *visi
     const struct farm *farm = view->farm;
     for (uint32_t i = 1; i <= farm->site_addresses; i++)
         visit(context, &(struct view_miner){.book.payout = maker_script(i), .workers_mining = 1});
-    if (farm->other_miner != NULL && farm->other_miner->book.payout.size > 0)
+    if (farm->other_miner != nullptr && farm->other_miner->book.payout.size > 0)
         visit(context, farm->other_miner);
-    if (farm->site_addresses > 0 || farm->other_miner != NULL)
+    if (farm->site_addresses > 0 || farm->other_miner != nullptr)
         return;
     visit(context,
           &(struct view_miner){.book = {.payout = farm->workers[0].payout,

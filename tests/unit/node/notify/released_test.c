@@ -103,7 +103,7 @@ UNIT_TEST(codes_of_problems_stay)
     bool is_listed[PROBLEM_KINDS_COUNT][COINS_COUNT] = {{false}};
     enum coin coin;
     char *remainder = codes;
-    for (const char *code; (code = strtok_r(remainder, " ", &remainder)) != NULL;) {
+    for (const char *code; (code = strtok_r(remainder, " ", &remainder)) != nullptr;) {
         enum problem_kind kind = view_problem_of_code(code, &coin);
         if (kind == PROBLEM_KINDS_COUNT)
             fail_msg("the code %s is gone", code);
@@ -159,7 +159,7 @@ UNIT_TEST(what_was_reported_is_not_repeated_and_its_end_is_news)
     pass(&farm, detectors, HOUR_MS);
     assert_int_equal(farm.events_count, 0);
 
-    farm.problems[0] = NULL;
+    farm.problems[0] = nullptr;
     pass(&farm, detectors, 10 * MINUTE_MS);
     farm_expect(&farm, "solved", 1);
     restart(&farm, &detectors);
@@ -180,5 +180,5 @@ UNIT_TEST(what_was_reported_is_not_repeated_and_its_end_is_news)
 int main(void)
 {
     setenv("TZ", "UTC", 1); // the hour of the summary
-    return unit_run("tests", NULL);
+    return unit_run("tests", nullptr);
 }

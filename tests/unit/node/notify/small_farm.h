@@ -45,7 +45,7 @@ struct farm {
     struct maker_random random;
     struct env env;
     struct now now;
-    const struct book_clock *clock; // NULL: the clock is right
+    const struct book_clock *clock; // nullptr: the clock is right
     struct farm_worker workers[FARM_MAX];
     size_t count;
     size_t visited; // position of the current walk over the workers
@@ -53,7 +53,7 @@ struct farm {
     double income, aux_income;
     double aux_yield; // the auxiliary coin's yield, as a multiple of the usual one
     const struct view_problem *problems[PROBLEM_MAX];
-    const char *loss;  // the code of an alert that means a loss; NULL: none
+    const char *loss;  // the code of an alert that means a loss; nullptr: none
     bool is_unchecked; // the self-check has no result yet
     // If set, replaces the workers and payments by this many addresses, paid by blocks 1 and 2.
     uint32_t site_addresses;
@@ -85,7 +85,7 @@ static inline void farm_happened(void *context, const struct notify_event *event
     farm->events[farm->events_count].all = event->all;
     if (event->count > 0)
         farm->events[farm->events_count].first = event->facts[0];
-    if (event->text != NULL) {
+    if (event->text != nullptr) {
         snprintf(farm->events[farm->events_count].text, 200, "%s", event->text);
         snprintf(farm->events[farm->events_count].advice, 100, "%s", event->advice);
     }

@@ -37,13 +37,13 @@ UNIT_TEST(repeated_attempt_sets_the_new_password)
     const char *data = folder.path;
     struct error error;
     bool exists;
-    assert_true(setup_account_exists(data, NULL, &exists, &error));
+    assert_true(setup_account_exists(data, nullptr, &exists, &error));
     assert_false(exists);
     assert_true(setup_account_set(data, "admin", "first password", &error));
     assert_true(has_only(data, "admin", "first password"));
     assert_true(setup_account_set(data, "admin", "second password", &error));
     assert_true(has_only(data, "admin", "second password"));
-    assert_true(setup_account_exists(data, NULL, &exists, &error));
+    assert_true(setup_account_exists(data, nullptr, &exists, &error));
     assert_true(exists);
     assert_true(setup_account_exists(data, "other", &exists, &error));
     assert_false(exists);

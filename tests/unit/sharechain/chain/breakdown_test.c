@@ -34,7 +34,7 @@ UNIT_TEST(tally_in_steps_equals_the_window_while_new_miners_arrive)
     struct window_view window;
     maker_pool(&pool, 30, 8);
     maker_env_init(&env, &random, 1);
-    struct sharechain *chain = sharechain_new(&env, &pool, store, NULL);
+    struct sharechain *chain = sharechain_new(&env, &pool, store, nullptr);
     assert_int_equal(breakdown_tally_step(&tally, chain, 1, &made), TALLY_IMPOSSIBLE);
     for (uint32_t i = 0; i < 30; i++)
         tally.share = mine(chain, i % 3);

@@ -290,8 +290,8 @@ UNIT_TEST(chain_is_dead_after_two_windows_of_levels)
     port_node_tidy(&pair.a, pair.clock_s);
     port_node_give_daemon(&pair.b, &pair.a);
     port_sync_begin(&pair.sync);
-    const struct sharechain *other = NULL;
-    while (other == NULL || sharechain_tip_height(other) <= sharechain_whole_from(other)) {
+    const struct sharechain *other = nullptr;
+    while (other == nullptr || sharechain_tip_height(other) <= sharechain_whole_from(other)) {
         assert_true(port_sync_step(&pair.sync));
         other = sharechain_other(pair.b.chain);
     }
@@ -325,7 +325,7 @@ static bool mint_survives(struct pair *pair, bool has_pace)
     codec = codec_reader(CODEC_NAMED, saved.data, saved.size);
     mint = sharechain_mint_restore(pair->a.chain, &codec);
     buffer_clear(&saved);
-    if (mint == NULL)
+    if (mint == nullptr)
         return false;
     assert_true(maker_share_of(mint, &spec, &made));
     assert_int_equal(maker_add(pair->a.chain, &made, 5), VERDICT_VALID);

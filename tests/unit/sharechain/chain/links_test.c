@@ -45,7 +45,7 @@ static void tree_open(struct tree *tree, uint64_t seed)
     maker_pool(&tree->pool, 30, 4);
     tree->pool.window_blocks = 12;
     tree->pool.window_multiple = 20000; // 40 of credit, where a block is work of 2
-    tree->chain = sharechain_new(&tree->env, &tree->pool, NULL, NULL);
+    tree->chain = sharechain_new(&tree->env, &tree->pool, nullptr, nullptr);
     assert_non_null(tree->chain);
     tree->links[0] = tree->chain->genesis;
     for (size_t i = 1; i < LINKS; i++)
@@ -62,16 +62,16 @@ static void tree_close(struct tree *tree)
 
 static struct link *walk_to_tip(struct link *link, int64_t height)
 {
-    while (link->tip->height > height && link->parent != NULL)
+    while (link->tip->height > height && link->parent != nullptr)
         link = link->parent;
     return link;
 }
 
 static bool walk_meets(const struct link *ancestor, const struct link *link)
 {
-    while (link != NULL && link != ancestor)
+    while (link != nullptr && link != ancestor)
         link = link->parent;
-    return link != NULL;
+    return link != nullptr;
 }
 
 // Section 8, window of E, implemented literally as a walk.
@@ -79,7 +79,7 @@ static uint32_t walk_window(const struct tree *tree, const struct link *epoch)
 {
     struct u256 wanted = sharechain_window_wanted(tree->chain, epoch->tip);
     const struct link *next = epoch;
-    while (next->parent != NULL &&
+    while (next->parent != nullptr &&
            next->tip->height + (int64_t)tree->pool.window_blocks >= epoch->tip->height) {
         struct u256 sum = u256_subtract(&epoch->credits_to, &next->credits_to);
         if (u256_compare(&sum, &wanted) >= 0)

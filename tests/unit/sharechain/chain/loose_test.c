@@ -28,7 +28,7 @@ static void restart(struct islands *islands)
 {
     struct error error;
     sharechain_free(islands->both);
-    islands->both = sharechain_new(&islands->env, &islands->pool, islands->store, NULL);
+    islands->both = sharechain_new(&islands->env, &islands->pool, islands->store, nullptr);
     assert_true(sharechain_load(islands->both, &error));
 }
 
@@ -43,8 +43,8 @@ static int open_islands(void **state)
     assert_true(pool_finish(pool, &error));
     islands->store = store_memory_new();
     restart(islands);
-    islands->high.chain = sharechain_new(&islands->env, pool, NULL, NULL);
-    islands->low.chain = sharechain_new(&islands->env, pool, NULL, NULL);
+    islands->high.chain = sharechain_new(&islands->env, pool, nullptr, nullptr);
+    islands->low.chain = sharechain_new(&islands->env, pool, nullptr, nullptr);
     islands->high.clock_s = islands->low.clock_s = pool->genesis_time;
     *state = islands;
     return 0;

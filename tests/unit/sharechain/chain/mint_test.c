@@ -28,7 +28,7 @@ UNIT_TEST(chain_goes_on_when_a_clock_that_was_a_day_ahead_is_set)
     struct env env;
     maker_pool(&pool, SPACING_S, 4);
     maker_env_init(&env, &random, 1);
-    struct sharechain *chain = sharechain_new(&env, &pool, NULL, NULL);
+    struct sharechain *chain = sharechain_new(&env, &pool, nullptr, nullptr);
     assert_non_null(chain);
     int64_t clock_s = pool.genesis_time;
     for (unsigned i = 0; i < 20; i++) {
@@ -62,7 +62,7 @@ UNIT_TEST(mint_at_the_limit_of_the_clock_lasts_for_one_second)
     struct env env;
     maker_pool(&pool, 1, 4);
     maker_env_init(&env, &random, 1);
-    struct sharechain *chain = sharechain_new(&env, &pool, NULL, NULL);
+    struct sharechain *chain = sharechain_new(&env, &pool, nullptr, nullptr);
     assert_non_null(chain);
     int64_t clock_s = pool.genesis_time;
     for (unsigned i = 0; i < 60; i++)
@@ -98,7 +98,7 @@ UNIT_TEST(first_block_of_a_testnet4_period_is_at_most_ten_minutes_before_its_par
     maker_pool(&pool, SPACING_S, 4);
     pool.chain = chain_params_by_name("testnet4");
     maker_env_init(&env, &random, 1);
-    struct sharechain *chain = sharechain_new(&env, &pool, NULL, NULL);
+    struct sharechain *chain = sharechain_new(&env, &pool, nullptr, nullptr);
     assert_non_null(chain);
     struct header_chain *headers = sharechain_headers(chain);
     uint32_t clock_s = (uint32_t)pool.genesis_time;
@@ -139,7 +139,7 @@ UNIT_TEST(share_is_dated_early_by_at_most_ten_minutes_and_within_the_rules)
     struct env env;
     maker_pool(&pool, SPACING_S, 4);
     maker_env_init(&env, &random, 1);
-    struct sharechain *chain = sharechain_new(&env, &pool, NULL, NULL);
+    struct sharechain *chain = sharechain_new(&env, &pool, nullptr, nullptr);
     int64_t clock_s = pool.genesis_time + DAY_S;
     assert_int_equal(date_of(chain, clock_s, 0), 0);
     assert_int_equal(date_of(chain, clock_s, 540), -540);
@@ -155,7 +155,7 @@ UNIT_TEST(share_is_dated_early_by_at_most_ten_minutes_and_within_the_rules)
     sharechain_free(chain);
 
     pool.chain = chain_params_by_name("testnet4");
-    chain = sharechain_new(&env, &pool, NULL, NULL);
+    chain = sharechain_new(&env, &pool, nullptr, nullptr);
     assert_int_equal(date_of(chain, clock_s, 540), 0);
     sharechain_free(chain);
     maker_env_clear(&env);
@@ -179,7 +179,7 @@ static bool is_restored(struct sharechain *from, struct sharechain *to, bool is_
     mint_release(mint);
     codec = codec_reader(CODEC_NAMED, saved.data, saved.size - cut);
     mint = sharechain_mint_restore(to, &codec);
-    bool result = mint != NULL;
+    bool result = mint != nullptr;
     mint_release(mint);
     buffer_clear(&saved);
     return result;
@@ -194,9 +194,9 @@ UNIT_TEST(mint_is_restored_only_whole_and_with_what_its_payouts_need)
     uint8_t header[HEADER_SIZE];
     maker_pool(&pool, SPACING_S, 4);
     maker_env_init(&env, &random, 1);
-    struct sharechain *empty = sharechain_new(&env, &pool, NULL, NULL);
-    struct sharechain *with_link = sharechain_new(&env, &pool, NULL, NULL);
-    struct sharechain *with_block = sharechain_new(&env, &pool, NULL, NULL);
+    struct sharechain *empty = sharechain_new(&env, &pool, nullptr, nullptr);
+    struct sharechain *with_link = sharechain_new(&env, &pool, nullptr, nullptr);
+    struct sharechain *with_block = sharechain_new(&env, &pool, nullptr, nullptr);
     mine_link(with_link, pool.genesis_time + SPACING_S);
     maker_header(with_block, header_chain_best(sharechain_headers(with_block)),
                  (uint32_t)pool.genesis_time + 1, 1, header);
@@ -235,7 +235,7 @@ UNIT_TEST(side_branch_credits_the_shares_of_the_best_branch_before_it_wins)
     maker_pool(&pool, SPACING_S, 4);
     pool.easiest_bits = 0x2000ffff; // leaves room for grains
     maker_env_init(&env, &random, 1);
-    struct sharechain *chain = sharechain_new(&env, &pool, NULL, NULL);
+    struct sharechain *chain = sharechain_new(&env, &pool, nullptr, nullptr);
     const struct header_node *old = header_chain_best(sharechain_headers(chain));
     int64_t clock_s = pool.genesis_time;
     mine_on(chain, &old->id, MAKER_LINK, clock_s += SPACING_S);

@@ -40,7 +40,7 @@ static void scene_open(struct scene *scene, uint64_t seed)
     maker_pool(&scene->pool, 30, 4);
     maker_env_init(&scene->env, &scene->random, seed);
     scene->store = store_memory_new();
-    scene->chain = sharechain_new(&scene->env, &scene->pool, scene->store, NULL);
+    scene->chain = sharechain_new(&scene->env, &scene->pool, scene->store, nullptr);
     scene->clock_s = scene->pool.genesis_time + 100;
     assert_non_null(scene->chain);
 }
@@ -131,19 +131,19 @@ UNIT_TEST(headers_come_after_the_newest_that_is_known)
     struct hash256 ids[2] = {unknown, nodes[12]->id};
     struct locator locator = {ids, 2};
     struct buffer out = buffer_init(10 * HEADER_SIZE);
-    assert_int_equal(headers_after(scene.chain, NULL, &locator, 4, &out), 4);
+    assert_int_equal(headers_after(scene.chain, nullptr, &locator, 4, &out), 4);
     for (size_t i = 0; i < 4; i++)
         assert_memory_equal(out.data + i * HEADER_SIZE, nodes[13 + i]->bytes, HEADER_SIZE);
     // Writes what fits and leaves the rest unchanged.
-    assert_int_equal(headers_after(scene.chain, NULL, &locator, 100, &out), 6);
+    assert_int_equal(headers_after(scene.chain, nullptr, &locator, 100, &out), 6);
     assert_memory_equal(out.data + 9 * HEADER_SIZE, nodes[18]->bytes, HEADER_SIZE);
-    assert_int_equal(headers_after(scene.chain, NULL, &locator, 100, &out), 0);
+    assert_int_equal(headers_after(scene.chain, nullptr, &locator, 100, &out), 0);
     buffer_reset(&out);
-    struct locator none = {NULL, 0};
-    assert_int_equal(headers_after(scene.chain, NULL, &none, 1, &out), 1);
+    struct locator none = {nullptr, 0};
+    assert_int_equal(headers_after(scene.chain, nullptr, &none, 1, &out), 1);
     assert_memory_equal(out.data, nodes[1]->bytes, HEADER_SIZE);
     ids[1] = nodes[30]->id;
-    assert_int_equal(headers_after(scene.chain, NULL, &locator, 1, &out), 0);
+    assert_int_equal(headers_after(scene.chain, nullptr, &locator, 1, &out), 0);
     buffer_clear(&out);
     scene_close(&scene);
 }
@@ -161,7 +161,7 @@ UNIT_TEST(headers_of_a_branch_that_lost_are_served)
     struct buffer out = buffer_init(10 * HEADER_SIZE);
     assert_int_equal(headers_after(scene.chain, &lost->id, &locator, 9, &out), 1);
     assert_memory_equal(out.data, lost->bytes, HEADER_SIZE);
-    locator = (struct locator){NULL, 0};
+    locator = (struct locator){nullptr, 0};
     buffer_reset(&out);
     assert_int_equal(headers_after(scene.chain, &lost->id, &locator, 9, &out), 2);
     assert_memory_equal(out.data + HEADER_SIZE, lost->bytes, HEADER_SIZE);
@@ -240,7 +240,7 @@ UNIT_TEST(lost_skeletons_are_made_again)
     scene_open(&scene, 5);
     add_links(&scene, 100);
     struct keys keys = {.count = 0};
-    raw_each(scene.store, STORE_SKELETONS, NULL, 0, note_key, &keys);
+    raw_each(scene.store, STORE_SKELETONS, nullptr, 0, note_key, &keys);
     assert_int_equal(keys.count, 100);
     for (size_t i = 0; i < keys.count; i++)
         store_remove(scene.store, STORE_SKELETONS, keys.bytes[i], 8);
@@ -249,7 +249,7 @@ UNIT_TEST(lost_skeletons_are_made_again)
     walk_skeletons(&scene, &walk, 1);
     assert_walk_is_at_tip(&scene, &walk);
     keys.count = 0;
-    raw_each(scene.store, STORE_SKELETONS, NULL, 0, note_key, &keys);
+    raw_each(scene.store, STORE_SKELETONS, nullptr, 0, note_key, &keys);
     assert_int_equal(keys.count, 100);
     scene_close(&scene);
 }

@@ -153,7 +153,7 @@ static void spoil_and_slow_down(void *context, uint8_t *bytes, size_t size)
     }
     struct hash256 id = header_id(share.header);
     if (share.info.link_height != supplied->height ||
-        sharechain_link_verdict(pair->a.chain, &id, NULL) == VERDICT_VALID)
+        sharechain_link_verdict(pair->a.chain, &id, nullptr) == VERDICT_VALID)
         return;
     share.info.payout_script.bytes[21] ^= 0x55;
     struct buffer out = buffer_init_fixed(bytes, size);

@@ -72,7 +72,7 @@ UNIT_TEST(pages_of_any_size_show_each_share_once_and_the_newest_first)
     struct scene *scene = *state;
     struct seen all, paged;
     struct sharechain_counts counts = sharechain_counts(scene->chain);
-    browse_all(scene, NULL, SHARES_MAX, &all);
+    browse_all(scene, nullptr, SHARES_MAX, &all);
     assert_int_equal(all.count, counts.shares);
     for (size_t i = 0; i < LOOSE; i++) {
         assert_true(hash_equal(&all.views[i].id, &scene->loose[LOOSE - 1 - i]));
@@ -80,7 +80,7 @@ UNIT_TEST(pages_of_any_size_show_each_share_once_and_the_newest_first)
     }
     assert_int_equal(all.views[LOOSE].credited_height, sharechain_tip_height(scene->chain));
     for (size_t page = 1; page <= 3; page++) {
-        browse_all(scene, NULL, page, &paged);
+        browse_all(scene, nullptr, page, &paged);
         assert_int_equal(paged.count, all.count);
         for (size_t i = 0; i < all.count; i++)
             assert_true(hash_equal(&paged.views[i].id, &all.views[i].id));
@@ -105,7 +105,7 @@ UNIT_TEST(script_gets_its_own_shares_and_weights)
     struct u256 window = {}, after = {};
     size_t count = 0;
     uint64_t next;
-    browse_all(scene, NULL, SHARES_MAX, &all);
+    browse_all(scene, nullptr, SHARES_MAX, &all);
     browse_all(scene, &script, 5, &own);
     for (size_t i = 0; i < all.count; i++)
         count += script_equal(&all.views[i].payout_script, &script);

@@ -48,7 +48,7 @@ UNIT_TEST(litecoin_retarget_reaches_the_block_before_the_period)
     open_chain(&f, "litecoin", PERIOD, 0x1d123456);
     f.pool.anchor_prev_time = START - 40000;
     header_chain_free(f.chain);
-    f.chain = header_chain_new(&f.env, &f.pool, NULL);
+    f.chain = header_chain_new(&f.env, &f.pool, nullptr);
     const struct header_node *last = extend_by(&f, header_chain_anchor(f.chain), PERIOD - 1, 100);
     assert_int_equal(header_chain_required_bits(f.chain, last, last->time + 1),
                      chain_retarget_bits(f.pool.chain, 0x1d123456, START - 40000, last->time));

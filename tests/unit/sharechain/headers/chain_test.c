@@ -27,17 +27,17 @@ UNIT_TEST(real_blocks_of_bitcoin_are_good)
     open_chain(&f, "bitcoin", 0, 0x1d00ffff);
     header_chain_free(f.chain);
     memcpy(f.pool.anchor_header, bytes[0], HEADER_SIZE);
-    f.chain = header_chain_new(&f.env, &f.pool, NULL);
-    assert_int_equal(header_chain_add(f.chain, bytes[2], NULL), VERDICT_UNKNOWN);
-    assert_int_equal(header_chain_add(f.chain, bytes[1], NULL), VERDICT_VALID);
-    assert_int_equal(header_chain_add(f.chain, bytes[0], NULL), VERDICT_VALID);
+    f.chain = header_chain_new(&f.env, &f.pool, nullptr);
+    assert_int_equal(header_chain_add(f.chain, bytes[2], nullptr), VERDICT_UNKNOWN);
+    assert_int_equal(header_chain_add(f.chain, bytes[1], nullptr), VERDICT_VALID);
+    assert_int_equal(header_chain_add(f.chain, bytes[0], nullptr), VERDICT_VALID);
     const struct header_node *best = header_chain_best(f.chain);
     assert_int_equal(best->height, 2);
     assert_int_equal(best->median_time, 1231469665); // of 3 headers the middle one
     u256_to_decimal(&best->chainwork, work);
     assert_string_equal(work, "8590065666");
     bytes[1][79] ^= 1; // another nonce, no proof of work
-    assert_int_equal(header_chain_add(f.chain, bytes[1], NULL), VERDICT_INVALID);
+    assert_int_equal(header_chain_add(f.chain, bytes[1], nullptr), VERDICT_INVALID);
     close_chain(&f);
 }
 
@@ -68,9 +68,9 @@ UNIT_TEST(scrypt_chain_takes_scrypt_and_not_the_id)
     open_chain(&f, "devchain-scrypt", 0, 0x207fffff);
     const struct hash256 *anchor = &header_chain_anchor(f.chain)->id;
     header_with(bytes, anchor, false, &pow);
-    assert_int_equal(header_chain_add(f.chain, bytes, NULL), VERDICT_INVALID);
+    assert_int_equal(header_chain_add(f.chain, bytes, nullptr), VERDICT_INVALID);
     header_with(bytes, anchor, true, &pow);
-    assert_int_equal(header_chain_add(f.chain, bytes, NULL), VERDICT_VALID);
+    assert_int_equal(header_chain_add(f.chain, bytes, nullptr), VERDICT_VALID);
     close_chain(&f);
 }
 
@@ -135,7 +135,7 @@ static void tree_grow(struct tree *tree, struct seeded *seeded, const struct has
 static void add_in_order(struct fixture *f, const struct tree *tree, const size_t *order)
 {
     for (size_t i = 0; i < tree->count; i++)
-        header_chain_add(f->chain, tree->bytes[order[i]], NULL);
+        header_chain_add(f->chain, tree->bytes[order[i]], nullptr);
 }
 
 static void shuffle(struct seeded *seeded, size_t *order, size_t count)
@@ -258,7 +258,7 @@ UNIT_TEST(header_that_waits_is_counted_once)
     open_chain(&f, "devchain", 0, 0x207fffff);
     header_make(bytes, &nobody, START + 2, 0x207fffff, 0);
     for (int i = 0; i < 5; i++)
-        assert_int_equal(header_chain_add(f.chain, bytes, NULL), VERDICT_UNKNOWN);
+        assert_int_equal(header_chain_add(f.chain, bytes, nullptr), VERDICT_UNKNOWN);
     assert_int_equal(header_chain_waiting_count(f.chain), 1);
     close_chain(&f);
 }
@@ -271,16 +271,16 @@ UNIT_TEST(forgotten_invalid_header_is_judged_again)
     open_chain(&f, "devchain", 0, 0x207fffff);
     const struct hash256 *anchor = &header_chain_anchor(f.chain)->id;
     struct hash256 id = header_make(first, anchor, START + 1, 0x207ffffe, 0);
-    assert_int_equal(header_chain_add(f.chain, first, NULL), VERDICT_INVALID);
-    assert_int_equal(header_chain_add(f.chain, first, NULL), VERDICT_INVALID);
+    assert_int_equal(header_chain_add(f.chain, first, nullptr), VERDICT_INVALID);
+    assert_int_equal(header_chain_add(f.chain, first, nullptr), VERDICT_INVALID);
     assert_int_equal(f.invalid_count, 1);
     assert_true(hash_equal(&f.invalid_last, &id));
     for (uint32_t i = 1; i <= HEADER_CHAIN_INVALID_MAX; i++) {
         header_make(bytes, anchor, START + 1, 0x207ffffe, i);
-        header_chain_add(f.chain, bytes, NULL);
+        header_chain_add(f.chain, bytes, nullptr);
     }
     assert_int_equal(header_chain_verdict(f.chain, &id), VERDICT_UNKNOWN);
-    assert_int_equal(header_chain_add(f.chain, first, NULL), VERDICT_INVALID);
+    assert_int_equal(header_chain_add(f.chain, first, nullptr), VERDICT_INVALID);
     assert_int_equal(header_chain_verdict(f.chain, &id), VERDICT_INVALID);
     close_chain(&f);
 }
@@ -339,10 +339,10 @@ UNIT_TEST(anchor_is_good_and_has_no_work)
     assert_int_equal(anchor->height, 2016);
     assert_int_equal(anchor->median_time, 0); // the headers before it are unknown
     assert_ptr_equal(header_chain_best(f.chain), anchor);
-    assert_int_equal(header_chain_add(f.chain, f.pool.anchor_header, NULL), VERDICT_VALID);
+    assert_int_equal(header_chain_add(f.chain, f.pool.anchor_header, nullptr), VERDICT_VALID);
     assert_int_equal(f.good_count, 0);
     assert_int_equal(header_chain_count(f.chain), 1);
-    header_chain_free(NULL);
+    header_chain_free(nullptr);
     close_chain(&f);
 }
 

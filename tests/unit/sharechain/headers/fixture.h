@@ -26,7 +26,7 @@ static inline void count_good(void *context, const struct header_node *node)
 {
     struct fixture *fixture = context;
     fixture->good_count++;
-    if (node->parent == NULL || header_chain_find(fixture->chain, &node->parent->id) == NULL)
+    if (node->parent == nullptr || header_chain_find(fixture->chain, &node->parent->id) == nullptr)
         fixture->is_out_of_order = true;
 }
 

@@ -106,6 +106,6 @@ UNIT_TEST(page_must_be_whole_sorted_of_this_index_and_the_next_one)
 UNIT_TEST(freeing_no_index_is_allowed)
 {
     errno = EIO; // as in the clean-up after a failure
-    header_index_free(NULL);
+    header_index_free(nullptr);
     assert_int_equal(errno, EIO);
 }

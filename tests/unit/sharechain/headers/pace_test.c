@@ -44,7 +44,7 @@ static bool restart(struct scene *scene)
 {
     header_chain_free(scene->f.chain);
     scene->params.fast_time = FAST_TIME;
-    scene->f.chain = header_chain_new(&scene->f.env, &scene->f.pool, NULL);
+    scene->f.chain = header_chain_new(&scene->f.env, &scene->f.pool, nullptr);
     header_chain_use_store(scene->f.chain, scene->store);
     assert_true(header_chain_load(scene->f.chain));
     assert_false(header_chain_has_found_damage(scene->f.chain));

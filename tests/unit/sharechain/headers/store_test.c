@@ -111,7 +111,7 @@ static void assert_whole(struct scene *scene)
     assert_true(hash_equal(&header_chain_best(scene->f.chain)->id, &scene->nodes[LENGTH].id));
     size_t has = 0;
     for (size_t count = 1; count > 0; has += count)
-        count = serve(scene, NULL, has, has + 1);
+        count = serve(scene, nullptr, has, has + 1);
     assert_int_equal(has, LENGTH);
 }
 
@@ -123,7 +123,7 @@ UNIT_TEST(old_header_returns_only_on_demand)
     assert_int_equal(header_chain_count(chain), LENGTH + 1);
     assert_true(header_chain_has(chain, old));
     assert_null(header_chain_find(chain, old));
-    assert_int_equal(header_chain_add(chain, scene->nodes[100].bytes, NULL), VERDICT_VALID);
+    assert_int_equal(header_chain_add(chain, scene->nodes[100].bytes, nullptr), VERDICT_VALID);
     for (size_t i = 1; i < LENGTH; i++)
         assert_recalled(scene, i);
     assert_true(header_chain_has_upkeep(chain));
@@ -216,7 +216,7 @@ UNIT_TEST(damaged_old_headers_are_requested_and_repaired)
     for (size_t i = 501; i <= 520; i++)
         rewrite(scene, i, 0);
     restart(scene);
-    assert_int_equal(serve(scene, NULL, 0, 1), 499);
+    assert_int_equal(serve(scene, nullptr, 0, 1), 499);
     for (size_t i = 520; i >= 500; i--) {
         assert_true(header_chain_lost(scene->f.chain, &id));
         assert_memory_equal(&id, &scene->nodes[i].id, 32);
@@ -332,13 +332,13 @@ UNIT_TEST(deep_reorganisation_resumes_after_late_reads)
     hanging_store_delay(&hanging, scene->store, 7);
     overtake(scene);
     assert_int_equal(has_rival(scene), FOUND_LATER);
-    assert_int_equal(serve(scene, NULL, FORK, FORK + 1), 0);
+    assert_int_equal(serve(scene, nullptr, FORK, FORK + 1), 0);
     finish_upkeep(scene);
     hanging_store_respond(&hanging, scene->store);
     assert_true(hanging.late_count > 100);
     assert_false(header_chain_lost(scene->f.chain, &lost));
     assert_int_equal(has_rival(scene), FOUND_YES);
-    assert_int_equal(serve(scene, NULL, FORK, FORK + 1), 2000);
+    assert_int_equal(serve(scene, nullptr, FORK, FORK + 1), 2000);
     restart(scene);
     assert_int_equal(has_rival(scene), FOUND_YES);
     scene_free(scene);
@@ -359,7 +359,7 @@ UNIT_TEST(reorganisations_that_interrupt_each_other_do_not_mix_branches)
     hanging_store_respond(&hanging, scene->store);
     finish_upkeep(scene);
     assert_int_equal(has_rival(scene), FOUND_YES);
-    assert_int_equal(serve(scene, NULL, FORK, FORK + 1), 2000);
+    assert_int_equal(serve(scene, nullptr, FORK, FORK + 1), 2000);
     scene_free(scene);
 }
 
@@ -378,7 +378,7 @@ UNIT_TEST(restart_with_a_deep_fork_follows_the_best_branch_once)
     hanging_store_respond(&counting, scene->store);
     assert_in_range(counting.reads, 1, 2 * (LENGTH - FORK));
     assert_int_equal(has_rival(scene), FOUND_YES);
-    assert_int_equal(serve(scene, NULL, FORK, FORK + 1), 2000);
+    assert_int_equal(serve(scene, nullptr, FORK, FORK + 1), 2000);
     scene_free(scene);
 }
 
@@ -390,7 +390,7 @@ UNIT_TEST(any_failed_read_fails_the_load_and_delays_an_answer)
     store_end_start(scene->store);
     bool was_late = true;
     for (unsigned late = 0; was_late && late < 24; late++) {
-        struct header_chain *chain = header_chain_new(&scene->f.env, &scene->f.pool, NULL);
+        struct header_chain *chain = header_chain_new(&scene->f.env, &scene->f.pool, nullptr);
         header_chain_use_store(chain, scene->store);
         hanging_store_delay(&hanging, scene->store, 100000);
         hanging.reads = 100000 - late;
@@ -486,7 +486,7 @@ UNIT_TEST(record_that_is_too_long_ends_an_answer)
     assert_int_equal(record_get(scene->store, RECORD_HEADER, key, &value), FOUND_YES);
     write_bytes(&value, (uint8_t[33]){}, 33);
     record_put(scene->store, RECORD_HEADER, key, (struct bytes_view){value.data, value.size});
-    assert_int_equal(serve(scene, NULL, 0, 1), 499);
+    assert_int_equal(serve(scene, nullptr, 0, 1), 499);
     buffer_clear(&value);
     scene_free(scene);
 }
@@ -525,7 +525,7 @@ UNIT_TEST(answer_that_has_failed_gets_no_headers)
     extend_by(&f, header_chain_anchor(f.chain), 1, 150);
     struct buffer out = buffer_init(SIZE_MAX);
     out.failed = true;
-    assert_int_equal(header_chain_after(f.chain, NULL, &locator, 1, &out), FOUND_NO);
+    assert_int_equal(header_chain_after(f.chain, nullptr, &locator, 1, &out), FOUND_NO);
     close_chain(&f);
 }
 
@@ -550,7 +550,8 @@ UNIT_TEST(waiting_header_that_an_event_adds_becomes_good_only_once)
     open_chain(&family.f, "litecoin", ANCHOR, BITS);
     struct header_chain *chain = family.f.chain;
     const struct header_node *anchor = header_chain_anchor(chain);
-    chain->events = (struct header_chain_events){&family, add_second_child_after_the_first, NULL};
+    chain->events =
+        (struct header_chain_events){&family, add_second_child_after_the_first, nullptr};
     header_make(family.headers[0], &anchor->id, anchor->time + 150, BITS, 0);
     struct hash256 parent = header_id(family.headers[0]);
     for (uint32_t i = 1; i <= 2; i++) {

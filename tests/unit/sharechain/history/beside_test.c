@@ -267,7 +267,7 @@ static void lie(void *context, uint8_t *bytes, size_t size)
     assert_true(share_decode(&liar->pair->pool, bytes, size, &share));
     struct hash256 id = header_id(share.header);
     if (share.info.link_height < liar->from || share.info.link_height > liar->to ||
-        sharechain_link_verdict(liar->pair->a.chain, &id, NULL) == VERDICT_VALID)
+        sharechain_link_verdict(liar->pair->a.chain, &id, nullptr) == VERDICT_VALID)
         return;
     steal(&liar->pair->pool, bytes, size);
     liar->lies++;
@@ -358,7 +358,7 @@ static void alter_body_root(void *context, uint8_t *bytes, size_t size)
     assert_true(share_decode(&liar->pair->pool, bytes, size, &share));
     struct hash256 id = header_id(share.header);
     if (liar->lies > 0 || share.info.link_height != liar->from ||
-        sharechain_link_verdict(liar->pair->a.chain, &id, NULL) != VERDICT_VALID)
+        sharechain_link_verdict(liar->pair->a.chain, &id, nullptr) != VERDICT_VALID)
         return;
     share.info.body_root.bytes[0] ^= 1;
     struct buffer out = buffer_init_fixed(bytes, size);
@@ -492,9 +492,9 @@ static void spoil(void *context, uint8_t *bytes, size_t size)
     share_encode(&share, &out);
     assert_non_null(other);
     altered.id = header_id(share.header);
-    const enum verdict before = sharechain_link_verdict(other, &altered.id, NULL);
+    const enum verdict before = sharechain_link_verdict(other, &altered.id, nullptr);
     assert_int_not_equal(maker_add(other, &altered, 9), VERDICT_VALID);
-    assert_int_equal(sharechain_link_verdict(other, &altered.id, NULL), before);
+    assert_int_equal(sharechain_link_verdict(other, &altered.id, nullptr), before);
     liar->lies++;
 }
 

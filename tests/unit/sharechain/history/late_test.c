@@ -128,9 +128,9 @@ static void alter_body_root(void *context, uint8_t *bytes, size_t size)
     struct share share;
     assert_true(share_decode(&pair->pool, bytes, size, &share));
     struct hash256 id = header_id(share.header);
-    if (forger->lies > 0 || other == NULL ||
+    if (forger->lies > 0 || other == nullptr ||
         share.info.link_height != sharechain_whole_from(other) + 20 ||
-        sharechain_link_verdict(pair->a.chain, &id, NULL) != VERDICT_VALID)
+        sharechain_link_verdict(pair->a.chain, &id, nullptr) != VERDICT_VALID)
         return;
     share.info.body_root.bytes[0] ^= 1;
     struct buffer out = buffer_init_fixed(bytes, size);
@@ -238,7 +238,7 @@ VERSION_TEST(any_failed_read_refuses_the_load_and_changes_nothing, 3)
     disk.kind.get = get_but_one;
     disk.kind.each = each_but_one;
     for (size_t failing = 0; failing < 16; failing++) {
-        struct sharechain *chain = sharechain_new(&pair.a.env, &pair.pool, pair.a.store, NULL);
+        struct sharechain *chain = sharechain_new(&pair.a.env, &pair.pool, pair.a.store, nullptr);
         disk.late_count = failing;
         assert_false(sharechain_load(chain, &error));
         assert_non_null(strstr(error.text, "cannot read the share-chain"));

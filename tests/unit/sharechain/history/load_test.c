@@ -38,7 +38,7 @@ static enum found visit_empty_share(struct store *, const struct store_range *ra
     uint8_t key[RECORD_KEY_SIZE];
     persist_key(1, key);
     if (range->table == STORE_SHARES)
-        range->visitor(range->context, key, sizeof key, NULL, 0);
+        range->visitor(range->context, key, sizeof key, nullptr, 0);
     return found_if(range->table == STORE_SHARES);
 }
 
@@ -216,7 +216,7 @@ VERSION_TEST(share_on_an_invalid_header_is_damage_if_the_coin_has_no_fast_blocks
     struct header header = header_decode(stored);
     record_put(pair.a.store, RECORD_SHARE, key, first_bytes(&value, value.size));
     buffer_clear(&value);
-    struct sharechain *chain = sharechain_new(&pair.a.env, &pair.pool, pair.a.store, NULL);
+    struct sharechain *chain = sharechain_new(&pair.a.env, &pair.pool, pair.a.store, nullptr);
     hash_set_add(&chain->headers->invalid, &header.prev);
     assert_true(sharechain_load(chain, &(struct error){}));
     assert_true(sharechain_load_found_damage(chain));
@@ -247,7 +247,7 @@ TWO_VERSIONS_TEST(failed_read_of_either_chain_refuses_the_load, 1, 3)
     store_end_start(pair.b.store); // or the store would repeat the read
     for (unsigned good = 0; hanging.late_count > 0; good++) {
         struct error error = {};
-        struct sharechain *chain = sharechain_new(&pair.b.env, &pair.pool, pair.b.store, NULL);
+        struct sharechain *chain = sharechain_new(&pair.b.env, &pair.pool, pair.b.store, nullptr);
         hanging_store_hang(&hanging, pair.b.store);
         hanging.period = 100000;
         hanging.reads = hanging.period - good;
@@ -334,7 +334,7 @@ static uint32_t root_with(struct port_node *node, enum record_kind kind, struct 
     struct buffer root = value_of(node, RECORD_ROOT, RECORD_NO_KEY);
     struct buffer old = value_of(node, kind, key);
     record_put(node->store, kind, key, value);
-    struct sharechain *chain = sharechain_new(&node->env, node->pool, node->store, NULL);
+    struct sharechain *chain = sharechain_new(&node->env, node->pool, node->store, nullptr);
     assert_true(sharechain_load(chain, &error));
     uint32_t height = sharechain_root_height(chain);
     sharechain_free(chain);
@@ -385,7 +385,7 @@ VERSION_TEST(record_of_the_pool_that_is_cut_short_refuses_the_load, 3)
     pair_open(&pair, state, 1);
     record_put(pair.a.store, RECORD_POOL, RECORD_NO_KEY,
                (struct bytes_view){pair.pool.id.bytes, 31});
-    struct sharechain *chain = sharechain_new(&pair.a.env, &pair.pool, pair.a.store, NULL);
+    struct sharechain *chain = sharechain_new(&pair.a.env, &pair.pool, pair.a.store, nullptr);
     assert_false(sharechain_load(chain, &error));
     assert_non_null(strstr(error.text, "another pool"));
     sharechain_free(chain);
@@ -439,7 +439,7 @@ typeof(header_chain_read) __real_header_chain_read, __wrap_header_chain_read;
 enum found __wrap_header_chain_read(const struct header_chain *chain, const struct hash256 *id,
                                     const struct header_node **node)
 {
-    *node = NULL;
+    *node = nullptr;
     return *is_header_late() ? FOUND_LATER : __real_header_chain_read(chain, id, node);
 }
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
@@ -450,7 +450,7 @@ VERSION_TEST(share_whose_header_is_late_refuses_the_load_and_is_not_lost, 3)
     struct pair pair;
     struct error error = {};
     pair_open(&pair, state, 1);
-    struct sharechain *chain = sharechain_new(&pair.a.env, &pair.pool, pair.a.store, NULL);
+    struct sharechain *chain = sharechain_new(&pair.a.env, &pair.pool, pair.a.store, nullptr);
     *is_header_late() = true;
     bool is_loaded = sharechain_load(chain, &error);
     *is_header_late() = false;
@@ -512,13 +512,13 @@ VERSION_TEST(link_whose_share_is_lost_or_cut_short_is_not_announced, 3)
     chain->events =
         (struct sharechain_events){.context = &count, .share_became_valid = count_announced};
     struct candidate candidate = {.entry = chain->best->entry, .share_size = made.size};
-    announce_candidate(chain, &candidate, NULL);
+    announce_candidate(chain, &candidate, nullptr);
     candidate.share = made.bytes;
     candidate.share_size--;
-    announce_candidate(chain, &candidate, NULL);
+    announce_candidate(chain, &candidate, nullptr);
     assert_int_equal(count, 0);
     candidate.share_size++;
-    announce_candidate(chain, &candidate, NULL);
+    announce_candidate(chain, &candidate, nullptr);
     assert_int_equal(count, 1);
     chain->events = events;
     made_share_clear(&made);
@@ -575,7 +575,7 @@ UNIT_TEST(more_shares_without_their_anchor_than_a_body_holds_are_reported)
                    first_bytes(&value, value.size));
         if (i < most)
             continue;
-        struct sharechain *chain = sharechain_new(&node->env, node->pool, node->store, NULL);
+        struct sharechain *chain = sharechain_new(&node->env, node->pool, node->store, nullptr);
         assert_true(sharechain_load(chain, &(struct error){}));
         assert_int_equal(sharechain_load_found_damage(chain), i > most);
         sharechain_free(chain);

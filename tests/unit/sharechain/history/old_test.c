@@ -126,6 +126,6 @@ UNIT_TEST(hand_over_of_skeletons_waits_while_the_pruned_common_link_is_late)
     hanging_store_respond(&hanging, node->store);
     assert_true(beside_awaits_skeletons(home));
     sharechain_tidy(node->chain, 0);
-    assert_true(home->other != NULL && !beside_awaits_skeletons(home));
+    assert_true(home->other != nullptr && !beside_awaits_skeletons(home));
     sharechain_other_discard(node->chain);
 }

@@ -25,7 +25,7 @@ VERSION_TEST(other_chain_is_discarded_if_the_own_one_cannot_supply_its_skeletons
         assert_int_equal(sharechain_other_begin(chain, &start), FOUND_YES);
         chain->is_damaged = i == DAMAGED;
         beside_hand_over(chain);
-        assert_int_equal(sharechain_other(chain) != NULL, i == INTACT);
+        assert_int_equal(sharechain_other(chain) != nullptr, i == INTACT);
         assert_false(beside_awaits_skeletons(chain->home));
         if (i == INTACT)
             assert_int_equal(sharechain_other_depth(chain), 0);

@@ -309,7 +309,7 @@ TWO_VERSIONS_TEST(store_that_cannot_be_read_is_left_as_it_is, 1, 3)
     struct error error;
     size_t shares = port_node_entries(node, STORE_SHARES);
     hanging_store_hang_from(&hanging, node->store, 0);
-    struct sharechain *chain = sharechain_new(&node->env, &pair.pool, node->store, NULL);
+    struct sharechain *chain = sharechain_new(&node->env, &pair.pool, node->store, nullptr);
     assert_false(sharechain_load(chain, &error));
     sharechain_free(chain);
     hanging_store_respond(&hanging, node->store);

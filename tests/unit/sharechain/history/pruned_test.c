@@ -40,7 +40,7 @@ UNIT_TEST(link_0_is_known_to_the_network_but_no_share_builds_on_it)
     struct port_node *node = &scene->pair.a;
     struct made_share made = pair_make(&scene->pair, &scene->pair.b, MAKER_LINK);
     assert_true(node->table.has_link(node->port, &scene->pair.pool.id));
-    assert_int_equal(sharechain_link_verdict(scene->chain, &scene->pair.pool.id, NULL),
+    assert_int_equal(sharechain_link_verdict(scene->chain, &scene->pair.pool.id, nullptr),
                      VERDICT_UNKNOWN);
     assert_int_not_equal(maker_add(scene->chain, &made, 1), VERDICT_VALID);
     made_share_clear(&made);
@@ -125,7 +125,8 @@ UNIT_TEST(pages_end_at_the_root_and_a_window_that_reaches_below_it_is_not_shown)
     assert_int_equal(sharechain_browse(scene->chain, &all, count_share, &count, &next), FOUND_YES);
     assert_int_equal(next, 0);
     assert_true(sharechain_link_at(scene->chain, scene->root.height + 1, &low));
-    assert_false(sharechain_window_weights(scene->chain, &low.id, COIN_OWN, refuse_weight, NULL));
+    assert_false(
+        sharechain_window_weights(scene->chain, &low.id, COIN_OWN, refuse_weight, nullptr));
     assert_false(sharechain_share_window(scene->chain, &low.id, &window));
     assert_true(sharechain_script_weights(scene->chain, &script, &low.id, &weights));
     assert_true(u256_is_zero(&weights.window));

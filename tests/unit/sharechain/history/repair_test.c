@@ -45,7 +45,7 @@ static void lose(struct port_node *node, enum loss loss)
     const struct sharechain *chain = node->chain;
     const struct link *link = best_at(chain, chain->best->height - BELOW_TIP);
     const struct entry *grain = link->anchored;
-    while (grain->link != NULL)
+    while (grain->link != nullptr)
         grain = grain->anchored_next;
     switch (loss) {
     case LOST_GRAIN:
@@ -222,7 +222,7 @@ TWO_VERSIONS_TEST(damaged_chain_that_grows_during_the_repair_is_replaced, 1, 3)
     lose(&pair.b, LOST_BODY);
     ask_for_everything(&pair, &pair.b);
     port_sync_begin(&pair.sync);
-    while (sharechain_other(pair.b.chain) == NULL)
+    while (sharechain_other(pair.b.chain) == nullptr)
         assert_true(port_sync_step(&pair.sync));
     pair.clock_s += 30;
     struct made_share link = pair_make(&pair, &pair.a, MAKER_LINK);

@@ -117,7 +117,7 @@ TWO_VERSIONS_TEST(own_chain_that_gains_more_work_during_the_fetch_stays, 1, 3)
     part(&pair);
     port_node_give_daemon(&pair.b, &pair.a);
     port_sync_begin(&pair.sync);
-    while (sharechain_other(pair.b.chain) == NULL)
+    while (sharechain_other(pair.b.chain) == nullptr)
         assert_true(port_sync_step(&pair.sync));
     struct link_view last = sharechain_tip(pair.b.chain);
     struct port_growth fast = {.links = 14, .seconds = 1, .scripts = 3};
@@ -299,7 +299,7 @@ VERSION_TEST(chain_is_not_dead_unless_the_daemon_has_the_newer_blocks, 3)
 
     // With the daemon, the proven chain must still be two windows ahead and have more work.
     port_sync_begin(&pair.sync);
-    while (pair.b.port->proofs == NULL || !pair.b.port->proofs->is_beside)
+    while (pair.b.port->proofs == nullptr || !pair.b.port->proofs->is_beside)
         assert_true(port_sync_step(&pair.sync));
     struct chain_proof *proof = pair.b.port->proofs, light = *proof;
     const struct now now = port_sync_now(&pair.sync);
@@ -345,7 +345,7 @@ static struct course replace_at(struct pair *pair, struct port_node *node)
     struct course course;
     port_node_open(node, &pair->pool, 50);
     struct store *first = node->store;
-    node->store = killed_store_new(NULL);
+    node->store = killed_store_new(nullptr);
     port_node_restart(node);
     store_close(first);
     pair_learn(pair, &pair->b, node);
@@ -385,7 +385,7 @@ TWO_VERSIONS_TEST(kill_at_any_point_leaves_one_whole_chain, 1, 3)
         port_assert_equal(point < 5 ? &pair.b : &pair.a, &node);
         if (point < 5) {
             // In versions 1 and 2, the first puts are those of the proof.
-            assert_true(point < 3 || sharechain_other(node.chain) != NULL);
+            assert_true(point < 3 || sharechain_other(node.chain) != nullptr);
             port_node_give_daemon(&node, &pair.a);
             pair_learn(&pair, &pair.a, &node);
         }
@@ -406,7 +406,7 @@ TWO_VERSIONS_TEST(kill_during_the_removal_of_another_chain_leaves_nothing_of_it,
     pair_open(&pair, state, 7);
     pair_grow_far(&pair, &pair.a);
     struct store *first = pair.b.store;
-    pair.b.store = killed_store_new(NULL);
+    pair.b.store = killed_store_new(nullptr);
     port_node_restart(&pair.b);
     store_close(first);
     for (uint64_t eighths_lost = 1; eighths_lost < 8; eighths_lost += 2) {

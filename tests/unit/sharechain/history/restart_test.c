@@ -60,7 +60,7 @@ static void pair_open(struct two_nodes *pair, uint64_t seed, const struct test_f
 {
     memset(pair, 0, sizeof(*pair));
     pair->random.state = seed * 1000003;
-    pair->can_lose_disk = folder == NULL;
+    pair->can_lose_disk = folder == nullptr;
     pair->made = calloc(MADE_MAX, sizeof(*pair->made));
     assert_non_null(pair->made);
     pair_pool(pair, seed);
@@ -114,7 +114,7 @@ static void mine_block(struct two_nodes *pair)
     uint8_t header[HEADER_SIZE];
     struct sharechain *chain = pair->nodes[0].chain;
     const struct header_node *prev = header_chain_best(sharechain_headers(chain));
-    if (below(pair, 8) == 0 && prev->parent != NULL)
+    if (below(pair, 8) == 0 && prev->parent != nullptr)
         prev = prev->parent;
     maker_header(chain, prev, (uint32_t)pair->clock_s, seeded_u64(&pair->random), header);
     for (size_t i = 0; i < 2; i++)
@@ -165,8 +165,8 @@ static void kill_and_restart(struct two_nodes *pair)
     port_node_restart(node);
     struct sharechain_counts counts = sharechain_counts(node->chain);
     assert_int_equal(counts.waiting, 0); // all valid shares were restored
-    raw_each(node->store, STORE_BODIES, NULL, 0, has_share, node->store);
-    raw_each(node->store, STORE_SKELETONS, NULL, 0, has_share, node->store);
+    raw_each(node->store, STORE_BODIES, nullptr, 0, has_share, node->store);
+    raw_each(node->store, STORE_SKELETONS, nullptr, 0, has_share, node->store);
     // Shares that did not reach the disk arrive from peers again.
     port_node_give_headers(node, &pair->nodes[0]);
     give_due(pair, 1, true);
@@ -178,7 +178,7 @@ static void begin_anew(struct two_nodes *pair)
     struct store *lost = node->store;
     struct port_sync sync = {
         .from = &pair->nodes[0], .to = node, .source = SOURCE, .clock_s = pair->clock_s};
-    node->store = killed_store_new(NULL);
+    node->store = killed_store_new(nullptr);
     port_node_restart(node);
     store_close(lost);
     port_node_give_headers(node, &pair->nodes[0]);
@@ -232,8 +232,8 @@ static void compare(struct two_nodes *pair)
             continue;
         assert_int_equal(sharechain_share_verdict(a->chain, &share->id, share->bytes, share->size),
                          sharechain_share_verdict(b->chain, &share->id, share->bytes, share->size));
-        assert_int_equal(sharechain_link_verdict(a->chain, &share->id, NULL),
-                         sharechain_link_verdict(b->chain, &share->id, NULL));
+        assert_int_equal(sharechain_link_verdict(a->chain, &share->id, nullptr),
+                         sharechain_link_verdict(b->chain, &share->id, nullptr));
     }
     port_assert_equal(a, b);
     struct hash256 bodies[2] = {next_body(pair, 0), next_body(pair, 1)};
@@ -311,7 +311,7 @@ static void play(uint64_t seed, const struct test_folder *folder)
 UNIT_TEST(killed_node_agrees_with_one_that_never_ended)
 {
     for (uint64_t seed = 1; seed <= 3; seed++)
-        play(seed, NULL);
+        play(seed, nullptr);
 }
 
 UNIT_TEST(killed_node_with_a_disk_agrees_too)
@@ -326,12 +326,12 @@ UNIT_TEST(killed_node_with_a_disk_agrees_too)
 int main(int argc, char **argv)
 {
     if (argc < 3)
-        return unit_run("tests", NULL);
-    uint64_t first = strtoull(argv[1], NULL, 10);
-    for (uint64_t seed = first; seed < first + strtoull(argv[2], NULL, 10); seed++) {
+        return unit_run("tests", nullptr);
+    uint64_t first = strtoull(argv[1], nullptr, 10);
+    for (uint64_t seed = first; seed < first + strtoull(argv[2], nullptr, 10); seed++) {
         printf("seed %llu\n", (unsigned long long)seed);
         fflush(stdout);
-        play(seed, NULL);
+        play(seed, nullptr);
     }
     return 0;
 }

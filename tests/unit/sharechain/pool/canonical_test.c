@@ -18,10 +18,10 @@ UNIT_TEST(pool_of_each_version_is_read_back_with_its_id_and_no_other_size)
     struct pool pool, again;
     struct pool_error error;
     uint8_t bytes[256] = {};
-    for (size_t i = 0; pool_built_in_name(i) != NULL; i++) {
+    for (size_t i = 0; pool_built_in_name(i) != nullptr; i++) {
         assert_true(pool_built_in_find(pool_built_in_name(i), &pool));
         for (; pool.version > 0 && pool.version >= pool.chain->pool_version_min; pool.version--) {
-            pool.aux_chain = pool.version == 1 ? NULL : pool.aux_chain;
+            pool.aux_chain = pool.version == 1 ? nullptr : pool.aux_chain;
             assert_true(pool_finish(&pool, &error));
             size_t size = write_pool(&pool, bytes);
             for (size_t other = 0; other <= size + 1; other++)

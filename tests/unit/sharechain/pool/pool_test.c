@@ -326,7 +326,7 @@ UNIT_TEST(pool_made_in_memory_is_checked_as_a_file_is)
     memset(pool.name, 'a', sizeof(pool.name)); // without a terminating zero
     assert_false(pool_finish(&pool, &error));
     pool = parsed(REQUIRED);
-    pool.chain = NULL;
+    pool.chain = nullptr;
     assert_false(pool_finish(&pool, &error));
     assert_string_equal(error.key, "chain");
 }
@@ -446,7 +446,7 @@ UNIT_TEST(refusal_names_its_cause_and_the_valid_values)
     struct pool_error error;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         assert_false(parse(cases[i].text, &pool, &error));
-        if (strstr(error.cause.text, cases[i].words) == NULL)
+        if (strstr(error.cause.text, cases[i].words) == nullptr)
             fail_msg("%s: %s", cases[i].text, error.cause.text);
     }
     pool = parsed(REQUIRED);

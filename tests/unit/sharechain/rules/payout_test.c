@@ -186,7 +186,7 @@ static void naive_plan(struct naive *naive, const struct payout_spec *spec,
     while (naive->listed < naive->count) {
         struct u256 above = times(&s, spec->subsidy);
         struct u256 below = times(&c, spec->min_payout);
-        struct u256 planned = u256_divide(&above, &below, NULL);
+        struct u256 planned = u256_divide(&above, &below, nullptr);
         m = u256_low_u64(&planned);
         if (u256_bit_length(&planned) > 64 || m > spec->outputs_max - naive->listed)
             m = spec->outputs_max - naive->listed;
@@ -212,7 +212,7 @@ static void naive_share(const struct naive *naive, size_t count, uint64_t value,
     for (size_t i = 0; i < count; i++) {
         sum = u256_add(&sum, &naive->list[i].weight);
         struct u256 product = times(&sum, value);
-        struct u256 due = u256_divide(&product, &total, NULL);
+        struct u256 due = u256_divide(&product, &total, nullptr);
         outputs[i].script = naive->list[i].script;
         outputs[i].amount = u256_low_u64(&due) - paid;
         paid = u256_low_u64(&due);
@@ -298,7 +298,7 @@ UNIT_TEST(split_equals_a_naive_reading_of_the_page)
         if (payout_plan_branch(plan) != PAYOUT_EMPTY) {
             size_t listed = naive_outputs(&naive, &spec, value, expected);
             assert_int_equal(payout_plan_count(plan), listed);
-            payout_plan_outputs(plan, value, NULL, got);
+            payout_plan_outputs(plan, value, nullptr, got);
             assert_same_outputs(got, expected, listed);
         }
         payout_plan_release(plan);
@@ -416,8 +416,8 @@ UNIT_TEST(weights_of_any_size_split_as_their_leading_bits)
     struct payout_plan *plan = payout_plan_new(&spec, weights, 50);
     struct payout_plan *other = payout_plan_new(&spec, lifted, 50);
     assert_int_equal(payout_plan_count(plan), payout_plan_count(other));
-    payout_plan_outputs(plan, 7 * (uint64_t)COIN, NULL, first);
-    payout_plan_outputs(other, 7 * (uint64_t)COIN, NULL, second);
+    payout_plan_outputs(plan, 7 * (uint64_t)COIN, nullptr, first);
+    payout_plan_outputs(other, 7 * (uint64_t)COIN, nullptr, second);
     assert_same_outputs(first, second, payout_plan_count(plan));
     payout_plan_release(plan);
     payout_plan_release(other);
@@ -459,7 +459,7 @@ static void assert_expected_pay(const struct payout_weight *weights, size_t coun
     for (int draw = 0; draw < DRAWS; draw++) {
         spec.prev = seeded_hash(&seeded);
         struct payout_plan *plan = payout_plan_new(&spec, weights, count);
-        payout_plan_outputs(plan, spec.subsidy, NULL, outputs);
+        payout_plan_outputs(plan, spec.subsidy, nullptr, outputs);
         hits += payout_plan_branch(plan) == branch;
         for (size_t i = 0; i < count; i++) {
             for (size_t j = 0; j < payout_plan_count(plan); j++) {
@@ -569,10 +569,10 @@ UNIT_TEST(held_plan_outlives_its_first_owner)
     struct payout_plan *plan = payout_plan_new(&spec, weights, 1);
     struct payout_plan *held = payout_plan_hold(plan);
     payout_plan_release(plan);
-    payout_plan_outputs(held, 5, NULL, &output);
+    payout_plan_outputs(held, 5, nullptr, &output);
     assert_int_equal(output.amount, 5);
     payout_plan_release(held);
-    payout_plan_release(NULL);
+    payout_plan_release(nullptr);
 }
 
 UNIT_TEST(subsidy_of_zero_draws_one_winner)
@@ -583,7 +583,7 @@ UNIT_TEST(subsidy_of_zero_draws_one_winner)
     spec.subsidy = 0;
     struct payout_plan *plan = payout_plan_new(&spec, weights, 3);
     assert_int_equal(payout_plan_branch(plan), PAYOUT_ONE_WINNER);
-    payout_plan_outputs(plan, 1000, NULL, &output);
+    payout_plan_outputs(plan, 1000, nullptr, &output);
     assert_int_equal(output.amount, 1000);
     payout_plan_release(plan);
 }

@@ -34,7 +34,7 @@ static void open_pool(struct fixture *fixture)
     fixture->pool.genesis_time = START;
     header_encode(&anchor, fixture->pool.anchor_header);
     assert_true(pool_finish(&fixture->pool, &error));
-    fixture->headers = header_chain_new(&fixture->env, &fixture->pool, NULL);
+    fixture->headers = header_chain_new(&fixture->env, &fixture->pool, nullptr);
     assert_non_null(fixture->headers);
 }
 
@@ -85,11 +85,11 @@ static void write_coinbase(struct seeded *seeded, const struct share_info *info,
     struct hash256 commitment = seeded_hash(seeded);
     struct coinbase_spec spec = {
         .height = height,
-        .aux = outputs_count > 0 && seeded_below(seeded, 2) == 1 ? aux : NULL,
+        .aux = outputs_count > 0 && seeded_below(seeded, 2) == 1 ? aux : nullptr,
         .outputs = outputs,
         .outputs_count = outputs_count,
         .witness_commitment =
-            outputs_count > 0 && seeded_below(seeded, 2) == 1 ? &commitment : NULL,
+            outputs_count > 0 && seeded_below(seeded, 2) == 1 ? &commitment : nullptr,
     };
     seeded_bytes(seeded, extranonce, sizeof(extranonce));
     coinbase_write_prefix(&spec, out);

@@ -54,7 +54,7 @@ VERSION_TEST(own_bodies_stay_even_above_the_limit_of_all_sources, 3)
     chain->held_bytes -= LIMIT_PENDING_BYTES;
     for (size_t i = 0; i < 2; i++) {
         struct hash256 root = body_root(bodies[i], sizeof(bodies[i]));
-        assert_int_equal(map_find(chain->bodies, &root) != NULL, i == 0);
+        assert_int_equal(map_find(chain->bodies, &root) != nullptr, i == 0);
     }
     pair_close(&pair);
 }

@@ -26,7 +26,7 @@ static void node_open(struct node *node, uint8_t version, uint32_t miner)
     node->pool.horizon = HORIZON;
     assert_true(pool_finish(&node->pool, &error));
     maker_env_init(&node->env, &node->random, miner);
-    node->chain = sharechain_new(&node->env, &node->pool, NULL, NULL);
+    node->chain = sharechain_new(&node->env, &node->pool, nullptr, nullptr);
     assert_non_null(node->chain);
     node->clock_s = node->pool.genesis_time;
     node->miner = miner;
@@ -55,7 +55,7 @@ static struct mint *mint_after(struct node *node, int64_t seconds)
     return mint;
 }
 
-// Finds a share with the work of a link, gives it to the node and to `other`, which may be NULL,
+// Finds a share with the work of a link, gives it to the node and to `other`, which may be nullptr,
 // and releases the mint. Returns its id.
 static struct hash256 mine(struct node *node, struct mint *mint, struct node *other)
 {
@@ -64,7 +64,7 @@ static struct hash256 mine(struct node *node, struct mint *mint, struct node *ot
     assert_true(maker_share_of(mint, &spec, &made));
     mint_release(mint);
     assert_int_equal(maker_add(node->chain, &made, SHARECHAIN_OWN), VERDICT_VALID);
-    if (other != NULL)
+    if (other != nullptr)
         assert_int_equal(maker_add(other->chain, &made, 1), VERDICT_VALID);
     struct hash256 id = made.id;
     made_share_clear(&made);
@@ -86,7 +86,7 @@ static void open_before_a_pause(struct node *node, uint8_t version)
 {
     node_open(node, version, 1);
     for (unsigned i = 0; i < 6; i++)
-        mine(node, mint_after(node, 2), NULL);
+        mine(node, mint_after(node, 2), nullptr);
     add_blocks(node, 5);
 }
 
@@ -124,7 +124,7 @@ UNIT_TEST(link_after_a_pause_counts_and_retargets_by_its_own_bits)
         mint_release(mint);
         struct link_view before = sharechain_tip(node.chain);
         add_blocks(&node, 2);
-        mine(&node, mint_after(&node, 0), NULL);
+        mine(&node, mint_after(&node, 0), nullptr);
         struct link_view after = sharechain_tip(node.chain);
         struct u256 work = target_work(&target);
         work = u256_add(&work, &before.work);
@@ -171,8 +171,8 @@ UNIT_TEST(work_passed_to_a_new_process_still_commits_to_the_pool)
     mint_release(mint);
     mint = sharechain_mint_restore(node.chain, &codec);
     assert_non_null(mint);
-    struct hash256 id = mine(&node, mint, NULL);
-    assert_int_equal(sharechain_link_verdict(node.chain, &id, NULL), VERDICT_VALID);
+    struct hash256 id = mine(&node, mint, nullptr);
+    assert_int_equal(sharechain_link_verdict(node.chain, &id, nullptr), VERDICT_VALID);
     buffer_clear(&saved);
     node_close(&node);
 }
@@ -195,7 +195,7 @@ static enum verdict follow_side_branch(uint8_t version, uint32_t fork)
     node_open(&node, version, 1);
     node_open(&side, version, 2);
     for (uint32_t i = 0; i < fork + 2; i++)
-        mine(&node, mint_after(&node, SPACING_S), i < fork ? &side : NULL);
+        mine(&node, mint_after(&node, SPACING_S), i < fork ? &side : nullptr);
     side.clock_s += (int64_t)fork * SPACING_S;
     struct hash256 last;
     struct mint *mint;
@@ -205,13 +205,13 @@ static enum verdict follow_side_branch(uint8_t version, uint32_t fork)
         if (mint->info.link_height > fork + HORIZON + 120)
             break;
         assert_int_equal(mint->grains_count, 1);
-        struct hash256 id = mine(&node, mint, NULL);
-        assert_int_equal(sharechain_link_verdict(node.chain, &id, NULL), VERDICT_VALID);
+        struct hash256 id = mine(&node, mint, nullptr);
+        assert_int_equal(sharechain_link_verdict(node.chain, &id, nullptr), VERDICT_VALID);
     }
     assert_int_equal(mint->grains_count, 0);
     set_body(mint, &last);
-    last = mine(&node, mint, NULL);
-    enum verdict verdict = sharechain_link_verdict(node.chain, &last, NULL);
+    last = mine(&node, mint, nullptr);
+    enum verdict verdict = sharechain_link_verdict(node.chain, &last, nullptr);
     node_close(&node);
     node_close(&side);
     return verdict;

@@ -99,7 +99,7 @@ static struct lmdb_committer *open_file(const struct sample *sample)
 static int commit_one(struct lmdb_committer *file, enum store_table table, uint8_t key,
                       bool is_removal)
 {
-    struct store_entry *entry = store_entry_new(table, &key, 1, NULL, 0);
+    struct store_entry *entry = store_entry_new(table, &key, 1, nullptr, 0);
     entry->is_removal = is_removal;
     int result = lmdb_committer_commit(file, entry, entry);
     free(entry);
@@ -164,7 +164,7 @@ static bool crashes_at(const struct sample *sample, long nth)
     if (child == 0) {
         disk()->syncs_until_crash = nth;
         struct lmdb_committer *file = open_file(sample);
-        if (file == NULL || commit_one(file, STORE_META, 1, true) != 0)
+        if (file == nullptr || commit_one(file, STORE_META, 1, true) != 0)
             _exit(1);
         while (lmdb_committer_has_chore(file))
             lmdb_committer_do_chore(file);
@@ -340,8 +340,8 @@ UNIT_TEST(compaction_ends_at_a_stop_and_when_its_file_misses_a_commit, set_up, s
     assert_int_equal(size_of(sample, "store.new"), 0);
     struct lmdb_committer *file = begin_compaction(sample);
     // Only the second entry has a key that the compaction has passed.
-    struct store_entry *first = store_entry_new(STORE_OLD_LINKS, "k", 1, NULL, 0);
-    first->next = store_entry_new(STORE_META, "k", 1, NULL, 0);
+    struct store_entry *first = store_entry_new(STORE_OLD_LINKS, "k", 1, nullptr, 0);
+    first->next = store_entry_new(STORE_META, "k", 1, nullptr, 0);
     disk()->syncs_until_error = 2;
     assert_int_equal(lmdb_committer_commit(file, first, first->next), 0);
     assert_int_equal(size_of(sample, "store.new"), 0);
@@ -592,7 +592,8 @@ UNIT_TEST(copy_has_a_mark_whether_it_or_a_sweep_meets_the_damage_first, set_up, 
         struct lmdb_committer *file = open_file(sample);
         struct store *target = store_memory_new();
         flip_record(sample, 800 + STORE_OLD_LINKS);
-        struct store_copy *copy = store_copy_of_view(lmdb_committer_view(file), 0, NULL, NULL);
+        struct store_copy *copy =
+            store_copy_of_view(lmdb_committer_view(file), 0, nullptr, nullptr);
         assert_true(copy_part(copy, target));
         if (is_swept)
             read_table(file, STORE_OLD_LINKS);

@@ -27,7 +27,7 @@ static struct store *open_at(const char *path)
 {
     struct error error = {};
     struct store *store = store_lmdb_open(&(struct store_lmdb_options){.path = path}, &error);
-    if (store == NULL)
+    if (store == nullptr)
         fail_msg("%s", error.text);
     return store;
 }
@@ -89,8 +89,8 @@ static void assert_same_content(struct store *a, struct store *b)
     for (enum store_table table = 0; table < STORE_TABLES_COUNT; table++) {
         struct buffer in_a = buffer_init(SIZE_MAX);
         struct buffer in_b = buffer_init(SIZE_MAX);
-        raw_each(a, table, NULL, 0, write_entry, &in_a);
-        raw_each(b, table, NULL, 0, write_entry, &in_b);
+        raw_each(a, table, nullptr, 0, write_entry, &in_a);
+        raw_each(b, table, nullptr, 0, write_entry, &in_b);
         assert_int_equal(in_a.size, in_b.size);
         assert_true(in_a.size > 0);
         assert_memory_equal(in_a.data, in_b.data, in_a.size);

@@ -107,7 +107,7 @@ UNIT_TEST(intact_file_is_never_reported, sample_set_up, sample_tear_down)
     struct store_notice notice;
     const char *wanted = getenv("STORE_ROUNDS");
     sample_open(sample);
-    for (long round = wanted == NULL ? 40 : strtol(wanted, NULL, 10); round > 0; round--) {
+    for (long round = wanted == nullptr ? 40 : strtol(wanted, nullptr, 10); round > 0; round--) {
         for (uint64_t changes = 1 + seeded_below(&seeded, 4); changes > 0; changes--) {
             uint32_t first = (uint32_t)seeded_below(&seeded, 3000);
             uint32_t count = (uint32_t)seeded_below(&seeded, 1500);
@@ -159,7 +159,7 @@ UNIT_TEST(flipped_bit_in_a_structure_loses_one_record_at_most, sample_set_up, sa
     struct buffer file = make_file(sample);
     struct seeded seeded = {24};
     const char *wanted = getenv("STORE_FLIPS");
-    for (long run = wanted == NULL ? 240 : strtol(wanted, NULL, 10); run > 0; run--) {
+    for (long run = wanted == nullptr ? 240 : strtol(wanted, nullptr, 10); run > 0; run--) {
         size_t page = (size_t)seeded_below(&seeded, run % 4 == 0 ? 2 : file.size / PAGE);
         size_t offset = (size_t)seeded_below(&seeded, run % 4 == 1 ? 32 : 152);
         if (run % 4 == 2)

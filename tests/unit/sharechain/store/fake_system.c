@@ -87,7 +87,7 @@ static bool is_bad(int fd, off_t offset, size_t size)
 int fdatasync(int)
 {
     hang_if(&fake_system()->hangs_in_sync);
-    if (fake_system()->read_in_sync != NULL)
+    if (fake_system()->read_in_sync != nullptr)
         (void)fake_system_read_shares(fake_system()->read_in_sync);
     if (fake_system()->syncs_until_error > 0 && --fake_system()->syncs_until_error == 0)
         return fail_with(EIO);
@@ -151,7 +151,7 @@ int open(const char *path, int flags, ...)
     unsigned mode = (flags & O_CREAT) != 0 ? va_arg(arguments, unsigned) : 0;
     va_end(arguments);
     if (fake_system()->adopt_error != 0 && (flags & O_ACCMODE) == O_RDONLY &&
-        strstr(path, "store.new") != NULL)
+        strstr(path, "store.new") != nullptr)
         return fail_with(fake_system()->adopt_error);
     int fd = (int)syscall(SYS_openat, AT_FDCWD, path, flags & ~O_DIRECT, mode);
     *direct_fd() = (flags & O_DIRECT) != 0 ? fd : -1;

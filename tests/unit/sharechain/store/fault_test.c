@@ -140,7 +140,7 @@ int open(const char *path, int flags, ...)
     va_start(arguments, flags);
     unsigned mode = (flags & O_CREAT) != 0 ? va_arg(arguments, unsigned) : 0;
     va_end(arguments);
-    if (strstr(path, "store.mdb") != NULL) {
+    if (strstr(path, "store.mdb") != nullptr) {
         bool is_to_write = (flags & O_ACCMODE) != O_RDONLY;
         int error = faults()->open_all_error;
         if (error == 0 && is_to_write)
@@ -198,7 +198,7 @@ static struct store *open_with_map(const struct test_folder *folder, uint64_t ma
                                                                        .map_size_first = map_size,
                                                                        .retry_ms = 1},
                                           &error);
-    if (store == NULL)
+    if (store == nullptr)
         print_error("%s\n", error.text);
     assert_non_null(store);
     return store;
@@ -254,7 +254,7 @@ static bool holds_history(struct store *store, unsigned end)
             return false;
         expected += last > 0;
     }
-    return raw_each(store, STORE_BODIES, NULL, 0, count_entry, &visited) && visited == expected;
+    return raw_each(store, STORE_BODIES, nullptr, 0, count_entry, &visited) && visited == expected;
 }
 
 // Waits until the writer reports the failure.
@@ -455,7 +455,8 @@ UNIT_TEST(disk_that_goes_read_only_stays_readable, set_up, tear_down)
     }
     // The writer reports this once it has tried to reopen the file.
     struct error text = {};
-    for (unsigned i = 0; i < SETTLE_MS && strstr(text.text, "restart the machine") == NULL; i++) {
+    for (unsigned i = 0; i < SETTLE_MS && strstr(text.text, "restart the machine") == nullptr;
+         i++) {
         (void)store_settle(store, 1);
         store_health_text(store, &text);
     }
@@ -491,7 +492,7 @@ UNIT_TEST(disk_that_vanishes_leaves_the_puts_and_says_what_it_cannot_read, set_u
     assert_int_equal(store_health(store), STORE_HEALTHY);
     assert_true(raw_get(store, STORE_META, "old", 3, &out));
     visited = 0;
-    assert_true(raw_each(store, STORE_META, NULL, 0, count_entry, &visited));
+    assert_true(raw_each(store, STORE_META, nullptr, 0, count_entry, &visited));
     assert_int_equal(visited, 3);                                     // and the schema
     assert_false(store_next_notice(store, &(struct store_notice){})); // an error is no damage
     buffer_clear(&out);
@@ -538,12 +539,12 @@ UNIT_TEST(nth_failure_while_making_a_store_is_said_and_leaves_nothing_behind, se
             store_lmdb_open(&(struct store_lmdb_options){.path = folder.path}, &error);
         has_failed = faults()->happened > 0;
         no_more_faults();
-        assert_int_equal(store == NULL, has_failed);
+        assert_int_equal(store == nullptr, has_failed);
         if (has_failed)
             assert_non_null(strstr(error.text, "is full"));
         store_close(store);
         store = open_in(&folder);
-        assert_false(raw_get(store, STORE_META, "x", 1, NULL));
+        assert_false(raw_get(store, STORE_META, "x", 1, nullptr));
         store_close(store);
         test_folder_remove(&folder);
     }

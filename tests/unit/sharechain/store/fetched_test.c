@@ -24,14 +24,14 @@ static void expect(struct lmdb_fetched *fetched, const char *sequences)
     char seen[] = "abcdefgh";
     for (char *key = seen; *key != '\0'; key++) {
         const struct lmdb_range *range = lmdb_fetched_find(fetched, STORE_META, key, 1);
-        *key = (char)(range == NULL ? '-' : '0' + range->sequence);
+        *key = (char)(range == nullptr ? '-' : '0' + range->sequence);
     }
     assert_string_equal(seen, sequences);
 }
 
 static void forget(struct lmdb_fetched *fetched, const char *key, uint64_t sequence)
 {
-    struct store_entry *entry = store_entry_new(STORE_META, key, 1, NULL, 0);
+    struct store_entry *entry = store_entry_new(STORE_META, key, 1, nullptr, 0);
     entry->sequence = sequence;
     lmdb_fetched_forget(fetched, entry);
     free(entry);

@@ -23,7 +23,7 @@ int __wrap_mdb_txn_begin(MDB_env *env, MDB_txn *parent, unsigned flags, MDB_txn 
 {
     int error = *begin_error();
     *begin_error() = 0;
-    *txn = NULL;
+    *txn = nullptr;
     return error != 0 ? error : __real_mdb_txn_begin(env, parent, flags, txn);
 }
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)

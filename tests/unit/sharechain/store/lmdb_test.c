@@ -37,7 +37,7 @@ static struct store *open_at(const char *path)
 {
     struct error error = {};
     struct store *store = store_lmdb_open(&(struct store_lmdb_options){.path = path}, &error);
-    if (store == NULL)
+    if (store == nullptr)
         print_error("%s\n", error.text);
     assert_non_null(store);
     return store;
@@ -54,8 +54,8 @@ static void assert_refused(const char *path, const char *reason, const char *adv
     struct error error = {};
     struct store *store = store_lmdb_open(&(struct store_lmdb_options){.path = path}, &error);
     assert_null(store);
-    if (strstr(error.text, path) == NULL || strstr(error.text, reason) == NULL ||
-        strstr(error.text, advice) == NULL)
+    if (strstr(error.text, path) == nullptr || strstr(error.text, reason) == nullptr ||
+        strstr(error.text, advice) == nullptr)
         fail_msg("the sentence says: %s", error.text);
 }
 
@@ -202,12 +202,12 @@ static void set_schema(const struct test_folder *folder, uint32_t schema, size_t
     assert_int_equal(mdb_env_set_maxdbs(env, 10), 0);
     assert_int_equal(
         mdb_env_open(env, test_folder_file(folder, "store.mdb", path), MDB_NOSUBDIR, 0600), 0);
-    assert_int_equal(mdb_txn_begin(env, NULL, 0, &txn), 0);
+    assert_int_equal(mdb_txn_begin(env, nullptr, 0, &txn), 0);
     assert_int_equal(mdb_dbi_open(txn, "meta", 0, &meta), 0);
     if (size > 0)
         assert_int_equal(mdb_put(txn, meta, &key, &value, 0), 0);
     else
-        assert_int_equal(mdb_del(txn, meta, &key, NULL), 0);
+        assert_int_equal(mdb_del(txn, meta, &key, nullptr), 0);
     assert_int_equal(mdb_txn_commit(txn), 0);
     mdb_env_close(env);
 }
@@ -307,7 +307,7 @@ UNIT_TEST(map_grows_under_a_reader, set_up, tear_down)
         if (n % 1000 != 0)
             continue;
         size_t visited = 0;
-        assert_true(raw_each(store, STORE_SHARES, NULL, 0, count_entry, &visited));
+        assert_true(raw_each(store, STORE_SHARES, nullptr, 0, count_entry, &visited));
         assert_int_equal(visited, n + 1);
     }
     assert_true(store_settle(store, SETTLE_MS));
@@ -317,7 +317,7 @@ UNIT_TEST(map_grows_under_a_reader, set_up, tear_down)
     store_close(store);
     store = open_in(folder);
     size_t visited = 0;
-    assert_true(raw_each(store, STORE_SHARES, NULL, 0, count_entry, &visited));
+    assert_true(raw_each(store, STORE_SHARES, nullptr, 0, count_entry, &visited));
     assert_int_equal(visited, COUNT);
     store_close(store);
 }
@@ -329,9 +329,9 @@ static long mapped_file_kb(void)
     long kb = -1;
     FILE *status = fopen("/proc/self/status", "r");
     assert_non_null(status);
-    while (fgets(line, sizeof line, status) != NULL) {
+    while (fgets(line, sizeof line, status) != nullptr) {
         if (strncmp(line, "RssFile:", 8) == 0)
-            kb = strtol(line + 8, NULL, 10);
+            kb = strtol(line + 8, nullptr, 10);
     }
     fclose(status);
     assert_true(kb >= 0);

@@ -67,7 +67,7 @@ enum outcome { KEPT, KEPT_WITH_WARNING, LOST_WITH_WARNING, LOST_SILENTLY };
 static bool has_warned(struct sample *sample)
 {
     struct store_notice notice;
-    if (!store_next_notice(sample->store, &notice) || strstr(notice.lost, "last commit") == NULL)
+    if (!store_next_notice(sample->store, &notice) || strstr(notice.lost, "last commit") == nullptr)
         return false;
     assert_int_equal(notice.lost_tables, UINT8_MAX);
     assert_int_equal(sample_marks(sample->store), UINT8_MAX);

@@ -255,7 +255,7 @@ UNIT_TEST(unknown_tree_and_failed_snapshot_are_neither_read_nor_written, set_up,
 {
     struct file *file = *state;
     const struct lmdb_walk walk = {.visitor = count, .context = file};
-    struct store_entry *entry = store_entry_new(STORE_META, "k", 1, NULL, 0);
+    struct store_entry *entry = store_entry_new(STORE_META, "k", 1, nullptr, 0);
     new_leaf(file, ROOT, "a");
     assert_true(is_valid(file, ROOT, 1));
     assert_int_equal(lmdb_tree_check_paths(&file->snapshot, entry, entry), 0);

@@ -250,7 +250,7 @@ UNIT_TEST(each_wrong_number_in_a_structure_is_found, sample_set_up, sample_tear_
 static int check_put(const struct sample *sample, struct image *image, const uint8_t key[8],
                      const uint8_t *page)
 {
-    struct store_entry *entry = store_entry_new(STORE_SHARES, key, 8, NULL, 0);
+    struct store_entry *entry = store_entry_new(STORE_SHARES, key, 8, nullptr, 0);
     uint8_t *zeros = test_calloc(1, PAGE);
     int fd = image->snapshot.pages.fd = open(sample->path, O_RDWR);
     assert_int_equal(pwrite(fd, zeros, PAGE, page - image->file.data), PAGE);

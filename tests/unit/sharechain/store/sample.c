@@ -85,7 +85,7 @@ bool sample_try_to_open(struct sample *sample, int lock)
                                                .retry_ms = 1,
                                                .lock = lock};
     sample->store = store_lmdb_open(&options, &sample->error);
-    return sample->store != NULL;
+    return sample->store != nullptr;
 }
 
 void sample_open(struct sample *sample)
@@ -98,7 +98,7 @@ void sample_close(struct sample *sample)
 {
     (void)store_settle(sample->store, SETTLE_MS); // store_close waits only seconds
     bool is_settled = store_close(sample->store);
-    sample->store = NULL; // also if the test fails here: its tear-down closes what is left
+    sample->store = nullptr; // also if the test fails here: its tear-down closes what is left
     assert_true(is_settled);
 }
 
@@ -150,7 +150,7 @@ void sample_write_old(const struct sample *sample, uint32_t first, uint32_t end,
     assert_int_equal(mdb_env_set_maxdbs(env, STORE_TABLES_COUNT), 0);
     assert_int_equal(mdb_env_set_mapsize(env, 1 << 28), 0);
     assert_int_equal(mdb_env_open(env, sample->path, MDB_NOSUBDIR | MDB_NOLOCK, 0600), 0);
-    assert_int_equal(mdb_txn_begin(env, NULL, 0, &txn), 0);
+    assert_int_equal(mdb_txn_begin(env, nullptr, 0, &txn), 0);
     for (size_t i = 0; i < STORE_TABLES_COUNT; i++)
         assert_int_equal(mdb_dbi_open(txn, names[i], MDB_CREATE, &tables[i]), 0);
     MDB_val key = {strlen(name), name}, value = {sizeof number, number};
@@ -191,7 +191,7 @@ uint32_t sample_count(struct store *store, uint32_t first, uint32_t end)
 {
     struct count count = {.first = first, .end = end};
     for (; count.table < STORE_TABLES_COUNT; count.table++)
-        assert_true(raw_each(store, count.table, NULL, 0, count_record, &count));
+        assert_true(raw_each(store, count.table, nullptr, 0, count_record, &count));
     return count.count;
 }
 

@@ -11,7 +11,7 @@
 struct sample {
     struct test_folder folder;
     char path[300];      // of the data file
-    struct store *store; // NULL: closed
+    struct store *store; // nullptr: closed
     struct error error;  // of the last attempt to open it
     pthread_mutex_t mutex;
     pthread_cond_t woken;

@@ -41,9 +41,9 @@ static struct buffer make_file(struct sample *sample, uint32_t first, uint32_t e
 // The newest copy: the pages of a second commit follow those of the first.
 static size_t find_key(const struct buffer *file, const char *key)
 {
-    const uint8_t *last = NULL, *end = file->data + file->size;
+    const uint8_t *last = nullptr, *end = file->data + file->size;
     for (const uint8_t *at = file->data;
-         (at = memmem(at, (size_t)(end - at), key, strlen(key))) != NULL; at++)
+         (at = memmem(at, (size_t)(end - at), key, strlen(key))) != nullptr; at++)
         last = at;
     assert_non_null(last);
     return (size_t)(last - file->data);
@@ -99,7 +99,7 @@ UNIT_TEST(two_flipped_bits_never_make_a_damaged_record_valid, sample_set_up, sam
     struct buffer file = make_file(sample, 0, END);
     struct seeded seeded = {37};
     const char *wanted = getenv("STORE_FLIPS");
-    for (long run = wanted == NULL ? 150 : strtol(wanted, NULL, 10); run > 0; run--) {
+    for (long run = wanted == nullptr ? 150 : strtol(wanted, nullptr, 10); run > 0; run--) {
         // The header, the key or the first bytes of a record outside STORE_META.
         size_t record = sample_find(&file, (uint32_t)seeded_below(&seeded, END) | 1) - 16;
         const size_t bits[] = {draw_bit_of_mark(&file, &seeded),
@@ -177,9 +177,9 @@ static struct buffer make_half_migrated(struct sample *sample, uint32_t first_ol
     assert_int_equal(mdb_env_create(&env), 0);
     assert_int_equal(mdb_env_set_maxdbs(env, 1), 0);
     assert_int_equal(mdb_env_open(env, sample->path, MDB_NOSUBDIR | MDB_NOLOCK, 0600), 0);
-    assert_int_equal(mdb_txn_begin(env, NULL, 0, &txn), 0);
+    assert_int_equal(mdb_txn_begin(env, nullptr, 0, &txn), 0);
     assert_int_equal(mdb_dbi_open(txn, "meta", 0, &meta), 0);
-    assert_int_equal(mdb_del(txn, meta, &(MDB_val){strlen(name), name}, NULL), 0);
+    assert_int_equal(mdb_del(txn, meta, &(MDB_val){strlen(name), name}, nullptr), 0);
     assert_int_equal(mdb_txn_commit(txn), 0);
     mdb_env_close(env);
     return sample_read_file(sample);

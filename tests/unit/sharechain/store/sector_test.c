@@ -93,7 +93,7 @@ static struct lmdb_committer *open_committer(struct sample *sample)
 static int commit_share(struct lmdb_committer *committer)
 {
     const uint8_t key[8] = {[6] = (uint8_t)(SHARE >> 8), [7] = (uint8_t)SHARE};
-    struct store_entry *entry = store_entry_new(STORE_SHARES, key, sizeof key, NULL, 0);
+    struct store_entry *entry = store_entry_new(STORE_SHARES, key, sizeof key, nullptr, 0);
     entry->is_removal = true;
     int result = lmdb_committer_commit(committer, entry, entry);
     free(entry);
@@ -109,7 +109,7 @@ UNIT_TEST(start_survives_any_unreadable_page_but_a_meta_page, set_up, sample_tea
         sample_write_file(sample, file.data, file.size);
         uint64_t inode = fail_bytes(sample, page * PAGE, page * PAGE + 1);
         assert_int_equal(sample_try_to_open(sample, 0), page >= LMDB_META_PAGES);
-        if (sample->store == NULL)
+        if (sample->store == nullptr)
             continue;
         uint32_t count = sample_count(sample->store, 0, END);
         assert_in_range(count, END - END / 32, END);
@@ -358,7 +358,8 @@ static struct store_copy_loss copy_store(struct lmdb_committer *committer, uint3
                                          uint32_t *missing)
 {
     struct store *target = store_memory_new();
-    struct store_copy *copy = store_copy_of_view(lmdb_committer_view(committer), 0, NULL, NULL);
+    struct store_copy *copy =
+        store_copy_of_view(lmdb_committer_view(committer), 0, nullptr, nullptr);
     enum store_copy_part part;
     while ((part = copy_range(copy, target)) == STORE_COPY_MORE) {
         if (record < END && sample_has(target, record)) {

@@ -27,7 +27,7 @@ static void *set(struct sorted_map *map, struct item *item)
 static size_t count_items(const struct sorted_map *map)
 {
     size_t count = 0;
-    for (const struct sorted_node *node = sorted_map_seek(map, NULL, 0); node != NULL;
+    for (const struct sorted_node *node = sorted_map_seek(map, nullptr, 0); node != nullptr;
          node = sorted_node_next(node))
         count++;
     return count;
@@ -74,7 +74,7 @@ UNIT_TEST(order_is_that_of_bytes_with_shorter_keys_first)
     set(map, &zeros);
     struct item *expected[] = {&items[4], &zeros,    &items[3], &items[1],
                                &items[0], &items[5], &items[2]};
-    const struct sorted_node *node = sorted_map_seek(map, NULL, 0);
+    const struct sorted_node *node = sorted_map_seek(map, nullptr, 0);
     for (size_t i = 0; i < sizeof expected / sizeof expected[0]; i++) {
         assert_non_null(node);
         assert_ptr_equal(sorted_node_item(node), expected[i]);
@@ -118,10 +118,10 @@ UNIT_TEST(many_changes_leave_what_a_plain_array_holds)
         items[n] = (struct item){.size = 2, .bytes = {(uint8_t)(n >> 8), (uint8_t)n}};
         bool is_set = next_random(&random) % 3 != 0;
         void *old = is_set ? set(map, &items[n]) : sorted_map_remove(map, items[n].bytes, 2);
-        assert_ptr_equal(old, is_in[n] ? &items[n] : NULL);
+        assert_ptr_equal(old, is_in[n] ? &items[n] : nullptr);
         is_in[n] = is_set;
     }
-    const struct sorted_node *node = sorted_map_seek(map, NULL, 0);
+    const struct sorted_node *node = sorted_map_seek(map, nullptr, 0);
     size_t count = 0;
     for (size_t n = 0; n < KEYS; n++) {
         if (!is_in[n])
@@ -141,6 +141,6 @@ UNIT_TEST(many_changes_leave_what_a_plain_array_holds)
 UNIT_TEST(freeing_no_map_is_allowed)
 {
     errno = EIO; // as in the clean-up after a failure
-    sorted_map_free(NULL);
+    sorted_map_free(nullptr);
     assert_int_equal(errno, EIO);
 }

@@ -31,10 +31,10 @@ static int set_up_lmdb(void **state)
     struct error error = {};
     fixture->store =
         store_lmdb_open(&(struct store_lmdb_options){.path = fixture->folder.path}, &error);
-    if (fixture->store == NULL)
+    if (fixture->store == nullptr)
         print_error("%s\n", error.text);
     *state = fixture;
-    return fixture->store == NULL ? -1 : 0;
+    return fixture->store == nullptr ? -1 : 0;
 }
 
 static int set_up(void **state)
@@ -105,7 +105,7 @@ static void assert_each(struct store *store, enum store_table table, const char 
     struct listing listing = {.left = 1000};
     listing.text = buffer_init(10000);
     assert_true(
-        raw_each(store, table, from, from != NULL ? strlen(from) : 0, list_entry, &listing));
+        raw_each(store, table, from, from != nullptr ? strlen(from) : 0, list_entry, &listing));
     write_u8(&listing.text, 0);
     assert_string_equal((const char *)listing.text.data, expected);
     buffer_clear(&listing.text);
@@ -173,7 +173,7 @@ UNIT_TEST(removal_of_a_missing_key_is_done_and_durable, set_up, tear_down)
 UNIT_TEST(empty_value_is_there, set_up, tear_down)
 {
     struct store *store = store_of(state);
-    store_put(store, STORE_META, "key", 3, NULL, 0);
+    store_put(store, STORE_META, "key", 3, nullptr, 0);
     assert_value(store, STORE_META, "key", "");
     assert_true(store_settle(store, SETTLE_MS));
     assert_value(store, STORE_META, "key", "");
@@ -201,7 +201,7 @@ UNIT_TEST(tables_do_not_see_each_other, set_up, tear_down)
         assert_value(store, STORE_SHARES, "key", "share");
         assert_value(store, STORE_BODIES, "key", "body");
         assert_missing(store, STORE_HEADERS, "key");
-        assert_each(store, STORE_WORKERS, NULL, "");
+        assert_each(store, STORE_WORKERS, nullptr, "");
         assert_true(store_settle(store, SETTLE_MS));
     }
 }
@@ -246,9 +246,9 @@ UNIT_TEST(each_visits_keys_in_the_order_of_bytes, set_up, tear_down)
     put(store, STORE_SHARES, "ab", "3");
     put(store, STORE_SHARES, "a", "4");
     const char *expected = "a=4 ab=3 a\xff=2 b=1 ";
-    assert_each(store, STORE_SHARES, NULL, expected);
+    assert_each(store, STORE_SHARES, nullptr, expected);
     assert_true(store_settle(store, SETTLE_MS));
-    assert_each(store, STORE_SHARES, NULL, expected);
+    assert_each(store, STORE_SHARES, nullptr, expected);
 }
 
 UNIT_TEST(each_starts_at_the_first_key_not_smaller_than_from, set_up, tear_down)
@@ -280,7 +280,8 @@ UNIT_TEST(each_merges_what_is_settled_with_what_is_not, set_up, tear_down)
     store_remove(store, STORE_SHARES, "g", 1);
     put(store, STORE_SHARES, "i", "new");
     for (unsigned round = 0; round < 2; round++) {
-        assert_each(store, STORE_SHARES, NULL, "a=new b=settled c=new d=replaced h=settled i=new ");
+        assert_each(store, STORE_SHARES, nullptr,
+                    "a=new b=settled c=new d=replaced h=settled i=new ");
         assert_each(store, STORE_SHARES, "cc", "d=replaced h=settled i=new ");
         assert_true(store_settle(store, SETTLE_MS));
     }
@@ -295,7 +296,7 @@ UNIT_TEST(each_stops_when_the_visitor_says_so, set_up, tear_down)
     for (unsigned round = 0; round < 2; round++) {
         struct listing listing = {.left = 2};
         listing.text = buffer_init(100);
-        assert_false(raw_each(store, STORE_SHARES, NULL, 0, list_entry, &listing));
+        assert_false(raw_each(store, STORE_SHARES, nullptr, 0, list_entry, &listing));
         assert_int_equal(listing.text.size, strlen("a=1 b=2 "));
         buffer_clear(&listing.text);
         assert_true(store_settle(store, SETTLE_MS));
@@ -323,11 +324,11 @@ UNIT_TEST(visitor_may_look_up_other_entries, set_up, tear_down)
         if (key[0] == 'm')
             assert_true(store_settle(store, SETTLE_MS));
     }
-    assert_true(raw_each(store, STORE_SHARES, NULL, 0, get_same_key_of_bodies, *state));
+    assert_true(raw_each(store, STORE_SHARES, nullptr, 0, get_same_key_of_bodies, *state));
     // Entries that have just been written may still be in memory, and must stay there during the
     // walk.
     assert_true(store_settle(store, SETTLE_MS));
-    assert_true(raw_each(store, STORE_SHARES, NULL, 0, get_same_key_of_bodies, *state));
+    assert_true(raw_each(store, STORE_SHARES, nullptr, 0, get_same_key_of_bodies, *state));
     assert_value(store, STORE_BODIES, "z", "z");
 }
 
@@ -403,7 +404,7 @@ static void compare_with_model(struct model *model)
         expected += is_there;
     }
     model->next = 0;
-    assert_true(raw_each(model->store, STORE_WORKERS, NULL, 0, count_model_entry, model));
+    assert_true(raw_each(model->store, STORE_WORKERS, nullptr, 0, count_model_entry, model));
     assert_int_equal(model->next, expected);
 }
 

@@ -58,7 +58,7 @@ static long holder_of(const struct store *store)
 {
     char text[24] = "";
     assert_true(pread(store_lmdb_lock(store), text, sizeof text - 1, 0) > 0);
-    return strtol(text, NULL, 10);
+    return strtol(text, nullptr, 10);
 }
 
 UNIT_TEST(store_passes_to_a_successor, set_up, tear_down)

@@ -43,7 +43,7 @@ static void expect_health(const struct store *store, enum store_health health, c
     while (store_health(store) != health)
         sched_yield();
     store_health_text(store, &error);
-    if (strstr(error.text, words) == NULL)
+    if (strstr(error.text, words) == nullptr)
         fail_msg("%s", error.text);
 }
 
@@ -81,7 +81,7 @@ static struct lmdb_committer *open_committer(const struct sample *sample, int lo
 
 static int commit_one(struct lmdb_committer *committer)
 {
-    struct store_entry *entry = store_entry_new(STORE_META, "k", 1, NULL, 0);
+    struct store_entry *entry = store_entry_new(STORE_META, "k", 1, nullptr, 0);
     int result = lmdb_committer_commit(committer, entry, entry);
     free(entry);
     return result;
@@ -134,7 +134,7 @@ static void *read_part(void *copy)
 {
     struct buffer part = buffer_init(SIZE_MAX);
     (void)store_copy_next(copy, &part);
-    return NULL;
+    return nullptr;
 }
 
 static bool close_during_read_of_a_copy(struct sample *sample)
@@ -142,8 +142,8 @@ static bool close_during_read_of_a_copy(struct sample *sample)
     pthread_t thread;
     struct lmdb_committer *committer = open_committer(sample, 0);
     fake_system()->hangs_in_read = true;
-    pthread_create(&thread, NULL, read_part,
-                   store_copy_of_view(lmdb_committer_view(committer), 0, NULL, NULL));
+    pthread_create(&thread, nullptr, read_part,
+                   store_copy_of_view(lmdb_committer_view(committer), 0, nullptr, nullptr));
     sem_wait(&fake_system()->hanging);
     *fake_system_is_impatient() = true;
     lmdb_committer_close(committer);
@@ -321,7 +321,7 @@ UNIT_TEST(damage_that_is_read_during_its_rescue_causes_no_second_one, set_up, sa
     assert_true(lmdb_committer_has_chore(committer));
     fake_system()->read_in_sync = lmdb_committer_view(committer);
     lmdb_committer_do_chore(committer);
-    fake_system()->read_in_sync = NULL;
+    fake_system()->read_in_sync = nullptr;
     assert_false(lmdb_committer_has_chore(committer));
     lmdb_committer_close(committer);
 }
@@ -489,7 +489,7 @@ UNIT_TEST(commit_of_some_waiting_puts_does_not_undo_later_ones_in_a_copy, set_up
     struct lmdb_committer *committer = open_committer(*state, 0);
     struct lmdb_view *view = lmdb_committer_view(committer);
     struct store *target = store_memory_new();
-    struct store_entry *puts[4] = {NULL};
+    struct store_entry *puts[4] = {nullptr};
     for (uint8_t i = 3; i-- > 0;) {
         puts[i] = store_entry_new(STORE_META, "k", 1, &i, 1);
         puts[i]->sequence = i + 1u;
@@ -588,8 +588,8 @@ UNIT_TEST(failed_read_at_any_point_of_a_check_is_no_damage_and_no_pass, set_up, 
                                                    .lock = STORE_READ_ONLY};
         struct lmdb_committer *committer = lmdb_committer_open(&options, &sample->error);
         (void)has_read_failed();
-        assert_true(committer != NULL || has_failed); // only meta pages get no second attempt
-        if (committer == NULL)
+        assert_true(committer != nullptr || has_failed); // only meta pages get no second attempt
+        if (committer == nullptr)
             assert_non_null(strstr(sample->error.text, strerror(EIO)));
         else
             lmdb_committer_close(committer);
@@ -685,7 +685,7 @@ static bool stop_hanging_threads(struct sample *sample)
     struct lmdb_view *view = lmdb_committer_view(committer);
     struct lmdb_reader *reader = lmdb_reader_start(&(struct lmdb_reader_options){.view = view});
     fake_system()->hangs_in_sync = true;
-    lmdb_writer_add(writer, store_entry_new(STORE_META, "k", 1, NULL, 0));
+    lmdb_writer_add(writer, store_entry_new(STORE_META, "k", 1, nullptr, 0));
     sem_wait(&fake_system()->hanging);
     // A damaged page cannot be read at once, so the thread is asked for it.
     break_leaf(sample);
@@ -782,7 +782,7 @@ UNIT_TEST(copy_carries_removals_in_parts_of_limited_size_until_it_has_caught_up,
     assert_false(sample_has(target, 0) || sample_has(target, 1));
     assert_true(sample_has(target, 2));
     store_copy_end(copy);
-    store_copy_end(NULL);
+    store_copy_end(nullptr);
     buffer_clear(&part);
     store_close(target);
 }

@@ -69,7 +69,7 @@ static void check(struct fixture *fixture)
 // NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name)
 int fdatasync(int)
 {
-    if (fixture()->file != NULL) {
+    if (fixture()->file != nullptr) {
         check(fixture());
         fixture()->reads_during_commits++;
     }
@@ -98,7 +98,7 @@ static void commit(struct fixture *fixture)
     }
     assert_int_equal(lmdb_committer_commit(fixture->file, first, last), 0);
     fixture->committed = table;
-    while (first != NULL) {
+    while (first != nullptr) {
         struct store_entry *next = first->next;
         free(first);
         first = next;
@@ -118,7 +118,7 @@ UNIT_TEST(reader_sees_the_last_commit_until_the_next_is_whole)
         check(fixture());
     }
     assert_true(fixture()->reads_during_commits >= COMMITS * 9 / 10);
-    fixture()->file = NULL;
+    fixture()->file = nullptr;
     lmdb_committer_close(file);
     test_folder_remove(&folder);
 }

@@ -108,7 +108,7 @@ UNIT_TEST(mint_for_a_node_alone_pays_its_finder_and_credits_no_grain)
     open_with(&pair, 80);
     struct mint_spec spec = spec_of(&pair, &pair.a);
     struct mint *mint = mint_of(&pair.a, spec);
-    assert_int_equal(add_grain(&pair, mint, NULL, false), VERDICT_VALID);
+    assert_int_equal(add_grain(&pair, mint, nullptr, false), VERDICT_VALID);
     mint_release(mint);
     spec.is_alone = true;
     mint = mint_of(&pair.a, spec);
@@ -262,7 +262,7 @@ UNIT_TEST(chain_without_a_store_stores_and_prunes_nothing)
     struct pair pair;
     struct error error = {};
     open_with(&pair, 0);
-    struct sharechain *chain = sharechain_new(&pair.b.env, &pair.pool, NULL, NULL);
+    struct sharechain *chain = sharechain_new(&pair.b.env, &pair.pool, nullptr, nullptr);
     struct made_share link = pair_make(&pair, &pair.b, MAKER_LINK);
     assert_true(sharechain_load(chain, &error));
     assert_int_equal(maker_add(chain, &link, SHARECHAIN_OWN), VERDICT_VALID);
@@ -400,7 +400,7 @@ static size_t count_lacking(struct pair *pair, const struct hash256 *link, enum 
 {
     struct hash256 ids[32];
     uint32_t sources[32];
-    if (link == NULL)
+    if (link == nullptr)
         return sharechain_lacking(pair->b.chain, kind, ids, sources, count_max);
     const struct link_lack wanted = {.link = *link, .source = 1, .kind = kind};
     return sharechain_link_lacking(pair->b.chain, &wanted, ids, sources, count_max);
@@ -413,7 +413,7 @@ UNIT_TEST(lists_of_missing_objects_keep_to_their_kind_and_their_limit)
     pair_learn(&pair, &pair.a, &pair.b);
     struct mint *mint = mint_of(&pair.a, spec_of(&pair, &pair.a));
     for (size_t i = 0; i < 3; i++)
-        assert_int_equal(add_grain(&pair, mint, NULL, false), VERDICT_VALID);
+        assert_int_equal(add_grain(&pair, mint, nullptr, false), VERDICT_VALID);
     mint_release(mint);
     struct made_share link = pair_make(&pair, &pair.a, MAKER_LINK);
     assert_int_equal(count_lacking(&pair, &link.id, MISSING_SHARE, 0), 0);
@@ -428,7 +428,8 @@ UNIT_TEST(lists_of_missing_objects_keep_to_their_kind_and_their_limit)
     for (size_t limit = 0; limit <= 4; limit++) {
         assert_int_equal(count_lacking(&pair, &link.id, MISSING_SHARE, limit),
                          limit < 3 ? limit : 3);
-        assert_int_equal(count_lacking(&pair, NULL, MISSING_SHARE, limit), limit < 3 ? limit : 3);
+        assert_int_equal(count_lacking(&pair, nullptr, MISSING_SHARE, limit),
+                         limit < 3 ? limit : 3);
     }
     made_share_clear(&link);
     pair_close(&pair);
@@ -520,7 +521,7 @@ static bool decodes_with(const struct pool *pool, struct share share, struct scr
     uint8_t bytes[SHARE_SIZE_MAX];
     share.info.payout_script = payout;
     share.info.aux_script = aux;
-    share.has_aux_work = pool->aux_chain != NULL;
+    share.has_aux_work = pool->aux_chain != nullptr;
     struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     share_encode(&share, &out);
     assert_memory_equal(bytes + share_header_at(pool), share.header, HEADER_SIZE);
@@ -538,7 +539,7 @@ UNIT_TEST(scripts_of_a_share_must_be_payable_on_their_chain)
     assert_false(decodes_with(&pool, share, maker_script(1), maker_script(1)));
     assert_false(decodes_with(&pool, share, maker_script(1), junk));
     assert_false(decodes_with(&pool, share, junk, none));
-    pool.aux_chain = NULL;
+    pool.aux_chain = nullptr;
     assert_true(decodes_with(&pool, share, maker_script(1), none));
     assert_false(decodes_with(&pool, share, maker_script(1), maker_aux_script(1)));
 }
@@ -558,7 +559,7 @@ static enum verdict add_with_aux(struct pair *pair, struct mint *mint, uint8_t c
                                        .aux = share.info.aux,
                                        .outputs = outputs,
                                        .outputs_count =
-                                           mint_outputs(mint, COIN_OWN, NULL, outputs)};
+                                           mint_outputs(mint, COIN_OWN, nullptr, outputs)};
     struct buffer bytes = buffer_init(SIZE_MAX);
     coinbase_write_prefix(&spec, &bytes);
     coinbase_prefix_init(&prefix, bytes.data, bytes.size, false);
@@ -620,7 +621,7 @@ UNIT_TEST(loose_shares_without_records_are_listed_by_id)
     pool.easiest_bits = 0x20100000; // leaves room for grains on link 0
     assert_true(pool_finish(&pool, &(struct pool_error){}));
     pair_open_with(&pair, &pool, 1);
-    struct sharechain *chain = sharechain_new(&pair.b.env, &pair.pool, NULL, NULL);
+    struct sharechain *chain = sharechain_new(&pair.b.env, &pair.pool, nullptr, nullptr);
     assert_true(sharechain_load(chain, &error));
     for (int i = 0; i < 6; i++) {
         struct made_share grain = pair_make(&pair, &pair.b, MAKER_GRAIN);

@@ -196,9 +196,9 @@ UNIT_TEST(link_whose_body_comes_with_a_proven_chain_is_not_announced)
     assert_int_equal(pair_relay(&pair, &pair.a, &grain), VERDICT_VALID);
     assert_int_equal(pair_relay(&pair, &pair.b, &grain), VERDICT_VALID);
     struct made_share link = pair_make(&pair, &pair.b, MAKER_LINK), bare = link;
-    bare.body = NULL;
+    bare.body = nullptr;
     assert_int_equal(pair_relay(&pair, &pair.a, &bare), VERDICT_VALID);
-    pair.a.chain->events = (struct sharechain_events){&announced, count_announced, NULL};
+    pair.a.chain->events = (struct sharechain_events){&announced, count_announced, nullptr};
     sharechain_add_proven_body(pair.a.chain, link.body, link.body_size, 1);
     assert_tip(&pair.a, &link.id);
     assert_int_equal(announced, 0);
@@ -222,19 +222,19 @@ UNIT_TEST(bodies_of_cheap_links_are_paid_too)
     for (size_t i = 0; i < 100; i++) {
         links[i] = share_of(&pair, cheap, MAKER_LINK);
         struct made_share alone = links[i];
-        alone.body = NULL;
+        alone.body = nullptr;
         alone.body_size = 0;
         assert_int_equal(pair_relay(&pair, &pair.a, &alone), VERDICT_VALID);
     }
     flood(&pair, cheap, MAKER_GRAIN, FLOOD);
     for (size_t i = 0; i < 100; i++) {
         assert_int_equal(pair_relay(&pair, &pair.a, &links[i]), VERDICT_VALID);
-        assert_int_equal(sharechain_link_verdict(pair.a.chain, &links[i].id, NULL),
+        assert_int_equal(sharechain_link_verdict(pair.a.chain, &links[i].id, nullptr),
                          VERDICT_UNKNOWN);
     }
     // A proven chain gets what it needs.
     pair.a.table.add_body(pair.a.port, 9, links[0].body, links[0].body_size, true);
-    assert_int_equal(sharechain_link_verdict(pair.a.chain, &links[0].id, NULL), VERDICT_VALID);
+    assert_int_equal(sharechain_link_verdict(pair.a.chain, &links[0].id, nullptr), VERDICT_VALID);
     for (size_t i = 0; i < 100; i++)
         made_share_clear(&links[i]);
     mint_release(cheap);
@@ -300,7 +300,7 @@ UNIT_TEST(dropped_grain_is_taken_when_the_next_best_link_credits_it)
 static void bury_link(struct pair *pair, const struct made_share *link, bool sends_body)
 {
     struct made_share sent = *link;
-    sent.body = sends_body ? link->body : NULL;
+    sent.body = sends_body ? link->body : nullptr;
     assert_int_equal(pair_relay(pair, &pair->b, link), VERDICT_VALID);
     assert_int_equal(pair_relay(pair, &pair->a, &sent), VERDICT_VALID);
     flood_without_bodies(pair, 100);
@@ -460,9 +460,9 @@ UNIT_TEST(old_candidate_becomes_a_link_when_its_body_arrives_again)
     mint->info.body_root = body_root(mint->body, mint->body_size);
     assert_int_equal(flood(&pair, mint, MAKER_LINK, YOUNG_CANDIDATES_MAX), YOUNG_CANDIDATES_MAX);
     assert_int_equal(pair_relay(&pair, &pair.a, &grain), VERDICT_VALID);
-    assert_int_equal(sharechain_link_verdict(pair.a.chain, &old.id, NULL), VERDICT_UNKNOWN);
+    assert_int_equal(sharechain_link_verdict(pair.a.chain, &old.id, nullptr), VERDICT_UNKNOWN);
     sharechain_add_body(pair.a.chain, old.body, old.body_size, 9);
-    assert_int_equal(sharechain_link_verdict(pair.a.chain, &old.id, NULL), VERDICT_VALID);
+    assert_int_equal(sharechain_link_verdict(pair.a.chain, &old.id, nullptr), VERDICT_VALID);
     made_share_clear(&old);
     made_share_clear(&grain);
     mint_release(mint);

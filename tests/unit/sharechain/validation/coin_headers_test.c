@@ -21,7 +21,7 @@ static void scene_open(struct scene *scene, enum chain_code code)
     scene->pool.chain = chain_params_by_code(code);
     maker_env_init(&scene->env, &scene->random, 1);
     scene->store = store_memory_new();
-    scene->chain = sharechain_new(&scene->env, &scene->pool, scene->store, NULL);
+    scene->chain = sharechain_new(&scene->env, &scene->pool, scene->store, nullptr);
 }
 
 static void scene_close(struct scene *scene)
@@ -88,14 +88,14 @@ UNIT_TEST(damaged_old_header_delays_answers_and_is_requested)
     store_remove(scene.store, STORE_HEADERS, key, sizeof(key));
     struct hash256 id;
     uint32_t source;
-    const struct locator none = {NULL, 0};
+    const struct locator none = {nullptr, 0};
     struct buffer out = buffer_init(SIZE_MAX);
-    assert_int_equal(sharechain_headers_after(scene.chain, NULL, &none, 10, &out), FOUND_LATER);
+    assert_int_equal(sharechain_headers_after(scene.chain, nullptr, &none, 10, &out), FOUND_LATER);
     assert_int_equal(sharechain_lacking(scene.chain, MISSING_HEADER, &id, &source, 1), 1);
     assert_true(hash_equal(&id, &first.id));
     assert_int_equal(sharechain_add_header(scene.chain, first.bytes), VERDICT_VALID);
     assert_int_equal(sharechain_lacking(scene.chain, MISSING_HEADER, &id, &source, 1), 0);
-    assert_int_equal(sharechain_headers_after(scene.chain, NULL, &none, 10, &out), FOUND_YES);
+    assert_int_equal(sharechain_headers_after(scene.chain, nullptr, &none, 10, &out), FOUND_YES);
     assert_int_equal(out.size, 10 * HEADER_SIZE);
     buffer_clear(&out);
     scene_close(&scene);

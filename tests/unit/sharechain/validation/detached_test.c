@@ -40,7 +40,7 @@ static struct mint *detached_mint(struct pair *pair, int64_t blocks)
     }
     struct maker_spec spec = {.prev = prev->id, .now = {pair->clock_s * 1000}};
     struct mint *mint = maker_mint(pair->a.chain, &spec);
-    assert_true(mint != NULL && mint->is_detached);
+    assert_true(mint != nullptr && mint->is_detached);
     return mint;
 }
 

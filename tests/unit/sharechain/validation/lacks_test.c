@@ -22,7 +22,7 @@ static void scene_open(struct scene *scene, uint64_t seed)
     maker_pool(&scene->pool, 30, 4);
     maker_env_init(&scene->env, &scene->random, seed);
     scene->store = store_memory_new();
-    scene->chain = sharechain_new(&scene->env, &scene->pool, scene->store, NULL);
+    scene->chain = sharechain_new(&scene->env, &scene->pool, scene->store, nullptr);
     assert_non_null(scene->chain);
     struct maker_spec spec = {
         .prev = header_chain_best(sharechain_headers(scene->chain))->id,

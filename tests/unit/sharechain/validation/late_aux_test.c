@@ -30,7 +30,7 @@ static enum share_credit late_credit(unsigned before, unsigned without)
     maker_merged_pool(&pool, &aux_chain);
     pool.easiest_bits = 0x2007ffff;
     assert_true(pool_finish(&pool, &error));
-    struct sharechain *chain = sharechain_new(&env, &pool, NULL, NULL);
+    struct sharechain *chain = sharechain_new(&env, &pool, nullptr, nullptr);
     struct header_chain *headers = sharechain_headers(chain);
     struct maker_spec spec = {.prev = header_chain_best(headers)->id,
                               .now = {1000 * (int64_t)pool.genesis_time},

@@ -15,7 +15,7 @@ struct node {
 static void node_open(struct node *node, const struct pool *pool, uint64_t seed)
 {
     maker_env_init(&node->env, &node->random, seed);
-    node->chain = sharechain_new(&node->env, pool, NULL, NULL);
+    node->chain = sharechain_new(&node->env, pool, nullptr, nullptr);
     assert_non_null(node->chain);
 }
 
@@ -89,8 +89,8 @@ UNIT_TEST(grain_that_came_late_is_credited_by_each_link_of_a_race)
     static const size_t order[] = {0, 2, 3, 4, 1, 5, 6};
     for (size_t i = 0; i < 7; i++)
         maker_add(late.chain, &made[order[i]], SHARECHAIN_OWN);
-    assert_int_equal(sharechain_link_verdict(whole.chain, &made[6].id, NULL), VERDICT_VALID);
-    assert_int_equal(sharechain_link_verdict(late.chain, &made[6].id, NULL), VERDICT_VALID);
+    assert_int_equal(sharechain_link_verdict(whole.chain, &made[6].id, nullptr), VERDICT_VALID);
+    assert_int_equal(sharechain_link_verdict(late.chain, &made[6].id, nullptr), VERDICT_VALID);
     for (size_t i = 0; i < 7; i++)
         made_share_clear(&made[i]);
     node_close(&whole);
@@ -121,12 +121,12 @@ UNIT_TEST(links_that_credit_a_grain_are_listed_by_height)
         struct maker_spec spec = spec_of(&nodes[i % 3], 100 + i);
         assert_true(maker_share(nodes[i % 3].chain, &spec, &made));
         maker_add(all.chain, &made, SHARECHAIN_OWN);
-        assert_int_equal(sharechain_link_verdict(all.chain, &made.id, NULL), VERDICT_VALID);
+        assert_int_equal(sharechain_link_verdict(all.chain, &made.id, nullptr), VERDICT_VALID);
         made_share_clear(&made);
     }
     const struct entry *grain = map_find(all.chain->entries, &first[1].id);
     size_t count = 0;
-    for (const struct inclusion *at = grain->inclusions; at != NULL; at = at->next)
+    for (const struct inclusion *at = grain->inclusions; at != nullptr; at = at->next)
         assert_int_equal(at->link->height, 2 + count++ / 20);
     assert_int_equal(count, 60);
     struct maker_spec spec = spec_of(&all, 7);

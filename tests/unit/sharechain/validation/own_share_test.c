@@ -36,12 +36,12 @@ static void pair_open(struct pair *pair, uint64_t seed, uint8_t version, enum fo
     maker_pool(&pair->pool, 10, 30);
     pair->pool.version = version;
     // A pool file would need scrypt, which these rules do not depend on.
-    pair->pool.aux_chain = form == WITH_AUX_CHAIN ? aux_chain_by_name("devchain-aux") : NULL;
+    pair->pool.aux_chain = form == WITH_AUX_CHAIN ? aux_chain_by_name("devchain-aux") : nullptr;
     maker_env_init(&pair->env, &pair->random, seed);
     pair->own_store = store_memory_new();
     pair->other_store = store_memory_new();
-    pair->own = sharechain_new(&pair->env, &pair->pool, pair->own_store, NULL);
-    pair->other = sharechain_new(&pair->env, &pair->pool, pair->other_store, NULL);
+    pair->own = sharechain_new(&pair->env, &pair->pool, pair->own_store, nullptr);
+    pair->other = sharechain_new(&pair->env, &pair->pool, pair->other_store, nullptr);
     assert_non_null(pair->own);
     assert_non_null(pair->other);
     pair->clock_s = pair->pool.genesis_time + 100;
@@ -89,7 +89,7 @@ static struct mint *new_mint(struct pair *pair)
         .coinbase_value =
             chain_subsidy(pair->pool.chain, best->pace, best->height + 1) + pick(pair, 1000),
         .has_witness = pick(pair, 2) == 0,
-        .aux_work = pick(pair, 3) > 0 ? &aux_work : NULL,
+        .aux_work = pick(pair, 3) > 0 ? &aux_work : nullptr,
         .now = {pair->clock_s * 1000},
     };
     spec.witness_commitment.bytes[0] = (uint8_t)pick(pair, 256);
@@ -199,9 +199,9 @@ static enum verdict add(struct sharechain *chain, const struct share *share,
         .size = buffer.size,
         .pow = pow,
         .mint = own,
-        .body = target_is_met(pow, &mint->link_target) ? mint->body : NULL,
+        .body = target_is_met(pow, &mint->link_target) ? mint->body : nullptr,
         .body_size = mint->body_size,
-        .source = own != NULL ? SHARECHAIN_OWN : 1,
+        .source = own != nullptr ? SHARECHAIN_OWN : 1,
     };
     return sharechain_add_share(chain, &arrival);
 }
@@ -213,7 +213,7 @@ static void add_to_both(struct pair *pair, struct mint *mint)
     bool is_link = target_is_met(&pow, &mint->link_target);
     bool is_short = mint->is_proven && !mint_is_own(mint) && !is_link;
     enum verdict own = add(pair->own, &share, &pow, mint, mint);
-    enum verdict other = add(pair->other, &share, &pow, mint, NULL);
+    enum verdict other = add(pair->other, &share, &pow, mint, nullptr);
     assert_int_equal(own, other);
     assert_int_not_equal(own, VERDICT_UNKNOWN);
     pair->valid += own == VERDICT_VALID ? 1 : 0;
@@ -281,7 +281,7 @@ static struct mint *shared_mint(struct pair *pair)
         mint_release(mint);
     }
     fail_msg("no mint of %d is as it should be", MINTS);
-    return NULL;
+    return nullptr;
 }
 
 static struct share good_share(struct pair *pair, struct mint *mint, bool is_link,
@@ -290,7 +290,7 @@ static struct share good_share(struct pair *pair, struct mint *mint, bool is_lin
     for (size_t i = 0; i < SHARES_MAX; i++) {
         struct share share = make_share(pair, mint, pow);
         if (target_is_met(pow, &mint->link_target) == is_link &&
-            add(pair->other, &share, pow, mint, NULL) == VERDICT_VALID)
+            add(pair->other, &share, pow, mint, nullptr) == VERDICT_VALID)
             return share;
     }
     fail_msg("no such share among %d", SHARES_MAX);
@@ -361,9 +361,9 @@ UNIT_TEST(copies_of_own_shares_that_come_back_are_judged_by_their_bytes)
     for (size_t i = 0; i < 3; i++) {
         struct share share = good_share(&pair, mint, false, &pow);
         assert_int_equal(add(pair.own, &share, &pow, mint, mint), VERDICT_VALID);
-        assert_int_equal(add(pair.own, &share, &pow, mint, NULL), VERDICT_VALID);
+        assert_int_equal(add(pair.own, &share, &pow, mint, nullptr), VERDICT_VALID);
         spoil(&share);
-        assert_int_equal(add(pair.own, &share, &pow, mint, NULL), VERDICT_INVALID);
+        assert_int_equal(add(pair.own, &share, &pow, mint, nullptr), VERDICT_INVALID);
     }
     struct sharechain_counts counts = sharechain_counts(pair.own);
     assert_int_equal(counts.waiting, 0);

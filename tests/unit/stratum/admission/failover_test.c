@@ -35,7 +35,7 @@ static void assert_listed(const struct rig *rig, const char *text)
 {
     const char *reason = "";
     stratum_each_refused(rig->stratum, copy_reason, &reason);
-    if (strstr(reason, text) == NULL)
+    if (strstr(reason, text) == nullptr)
         fail_msg("\"%s\" is not in \"%s\"", text, reason);
 }
 
@@ -85,7 +85,7 @@ static bool is_closed_soon(struct device *device)
 
 static bool has_job(const char *text)
 {
-    return strstr(text, "\"method\":\"mining.notify\"") != NULL;
+    return strstr(text, "\"method\":\"mining.notify\"") != nullptr;
 }
 
 // ESP-Miner counts closed connections. Up to 2.15, an answer that is true, false or an error resets
@@ -104,8 +104,8 @@ static bool bitaxe_fails_over(struct device *device, const char *told)
             return false;
         const char *text = rig_take(device->rig, device->session);
         assert_non_null(strstr(text, told));
-        if (resets &&
-            (strstr(text, "\"result\":true") != NULL || strstr(text, "\"result\":false") != NULL))
+        if (resets && (strstr(text, "\"result\":true") != nullptr ||
+                       strstr(text, "\"result\":false") != nullptr))
             failures = 0;
         failures++;
     }
@@ -124,9 +124,10 @@ static bool bitaxe_returns(struct device *device)
     authorize(device);
     rig_run_ms(device->rig, 5000);
     const char *text = first[0] != '\0' ? first : rig_take(device->rig, device->session);
-    bool returns = strcmp(device->agent, BITAXE_2_16) != 0
-                       ? strstr(text, "mining.notify") != NULL
-                       : strstr(text, "\"result\"") != NULL && strstr(text, "\"error\":[") == NULL;
+    bool returns =
+        strcmp(device->agent, BITAXE_2_16) != 0
+            ? strstr(text, "mining.notify") != nullptr
+            : strstr(text, "\"result\"") != nullptr && strstr(text, "\"error\":[") == nullptr;
     free(first);
     stratum_disconnected(device->rig->stratum, device->session, device->rig->now);
     return returns;
@@ -207,7 +208,8 @@ UNIT_TEST(slow_hashes_of_a_refused_miner_are_bounded)
     rig->config.hashes_pending_max = 2;
     rig_start(rig);
     struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.7")};
-    rig_miner_begin(&miner, "Antminer S19/x", "rltc1qw508d6qejxtdg4y5r3zarvary0c5xw7k693xs3", NULL);
+    rig_miner_begin(&miner, "Antminer S19/x", "rltc1qw508d6qejxtdg4y5r3zarvary0c5xw7k693xs3",
+                    nullptr);
     refuse_while_mining(rig, miner.session);
     for (uint32_t nonce = 0; nonce < 5; nonce++)
         rig_miner_submit(&miner, &(struct rig_solution){.time = miner.job.time, .nonce = nonce});
@@ -231,7 +233,7 @@ static bool nerdqaxe_fails_over(struct device *device, const char *told)
             return false;
         const char *text = rig_take(device->rig, device->session);
         assert_non_null(strstr(text, told));
-        silent = strchr(text, '{') == NULL ? silent + 1 : 0;
+        silent = strchr(text, '{') == nullptr ? silent + 1 : 0;
         rig_run_ms(device->rig, 10000);
     }
     return silent >= 19;

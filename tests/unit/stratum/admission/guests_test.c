@@ -29,7 +29,7 @@ static struct rig_miner log_in(struct rig *rig, enum side side)
     rig->is_guest = side == GUEST;
     struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, ROUTER)};
     bool is_slow = rig->config.chain->pow == POW_SCRYPT;
-    rig_miner_begin(&miner, "test/1", is_slow ? SLOW_USER : RIG_ADDRESS, NULL);
+    rig_miner_begin(&miner, "test/1", is_slow ? SLOW_USER : RIG_ADDRESS, nullptr);
     return miner;
 }
 
@@ -39,7 +39,7 @@ UNIT_TEST(guests_get_half_and_idle_ones_give_way_first)
     struct rig_miner working = log_in(rig, GUEST);
     uint64_t idle = log_in(rig, GUEST).session;
     rig_miner_share(&working);
-    rig_pass_on(rig, NULL);
+    rig_pass_on(rig, nullptr);
     assert_int_equal(try_as(rig, GUEST), STRATUM_REFUSED_FULL);
     for (int i = 0; i < 3; i++)
         log_in(rig, OWNER);
@@ -90,7 +90,7 @@ UNIT_TEST(ban_of_a_guest_spares_the_owner_at_the_same_address)
     uint64_t guest = log_in(rig, GUEST).session;
     for (int i = 0; i < 50; i++)
         rig_send(rig, guest, "{\"id\":4,\"method\":\"mining.submit\",\"params\":[]}");
-    rig_pass_on(rig, NULL);
+    rig_pass_on(rig, nullptr);
     assert_int_equal(try_as(rig, GUEST), STRATUM_REFUSED_BANNED);
     assert_int_equal(try_as(rig, OWNER), STRATUM_CONNECTED);
     assert_true(stratum_unban(rig->stratum, &router, rig->now));

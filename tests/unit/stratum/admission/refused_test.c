@@ -53,7 +53,7 @@ static bool is_let_in(struct rig *rig, const char *address, size_t worker)
              "{\"id\":2,\"method\":\"mining.authorize\",\"params\":[\"%s.rig%02zu\",\"x\"]}",
              address, worker);
     rig_send(rig, session, line);
-    return strstr(rig_take(rig, session), "{\"id\":2,\"result\":true") != NULL;
+    return strstr(rig_take(rig, session), "{\"id\":2,\"result\":true") != nullptr;
 }
 
 UNIT_TEST(site_with_a_mistyped_address_is_served_as_soon_as_it_is_corrected)

@@ -53,7 +53,7 @@ static void on_answered(void *context, const struct upstream_answer *answer)
     const char *rejection = answer->rejection;
     rig->answer = *answer;
     rig->answers++;
-    snprintf(rig->reason, sizeof(rig->reason), "%s", rejection != NULL ? rejection : "accepted");
+    snprintf(rig->reason, sizeof(rig->reason), "%s", rejection != nullptr ? rejection : "accepted");
 }
 
 static void on_message(void *context, const char *text)
@@ -99,7 +99,7 @@ static int set_up(void **state)
     rig->now.mono.ms = 1000;
     rig->upstream = upstream_new(&events, &options, rig->now);
     *state = rig;
-    return rig->upstream == NULL;
+    return rig->upstream == nullptr;
 }
 
 static int tear_down(void **state)
@@ -166,7 +166,7 @@ static bool submit(struct rig *rig)
 
 static void assert_sent(const struct rig *rig, const char *part)
 {
-    if (strstr(rig->sent, part) == NULL)
+    if (strstr(rig->sent, part) == nullptr)
         fail_msg("\"%s\" is not in \"%s\"", part, rig->sent);
 }
 
@@ -349,7 +349,7 @@ static void assert_invalid(const char *line, bool is_logged_in, const char *reas
         log_in(rig);
     receive(rig, line);
     receive(rig, NOTIFY("1", "true"));
-    if (rig->ends != 1 || rig->end != UPSTREAM_INVALID || strstr(rig->reason, reason) == NULL)
+    if (rig->ends != 1 || rig->end != UPSTREAM_INVALID || strstr(rig->reason, reason) == nullptr)
         fail_msg("%.200s: expected \"%s\", got \"%s\"", line, reason, rig->reason);
     assert_int_equal(rig->jobs, 0);
     tear_down(&state);

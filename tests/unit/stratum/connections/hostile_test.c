@@ -91,7 +91,7 @@ UNIT_TEST(device_mines_for_the_pool_while_few_are_paid_and_else_solo)
     rig_work_sized(rig, 0x33, true, 758 - 47, 3);
     assert_mines(&miner, 100);
     assert_int_equal(rig->refused.coinbase_size, 759);
-    rig_pass_on(rig, NULL);
+    rig_pass_on(rig, nullptr);
     rig_work_sized(rig, 0x44, true, 758 - 47, 3);
     assert_mines(&miner, 100);
     rig_work_sized(rig, 0x55, true, 758 - 48, 3); // as the empty job of a new block
@@ -233,7 +233,7 @@ UNIT_TEST(nothing_but_invalid_shares_is_answered_in_three_steps)
             resent++;
             assert_true(passed >= 60000);
         }
-        if (strstr(text, "client.reconnect") != NULL) {
+        if (strstr(text, "client.reconnect") != nullptr) {
             reconnects++;
             assert_true(passed >= 120000);
         }
@@ -423,7 +423,7 @@ UNIT_TEST(browser_gets_a_page_that_says_what_this_port_is)
     const char *length = strstr(text, "Content-Length: ");
     assert_non_null(body);
     assert_non_null(length);
-    assert_int_equal(strtoul(length + 16, NULL, 10), strlen(body + 4));
+    assert_int_equal(strtoul(length + 16, nullptr, 10), strlen(body + 4));
     rig_free(rig);
 }
 

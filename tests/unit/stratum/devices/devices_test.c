@@ -249,17 +249,17 @@ UNIT_TEST(miner_is_told_once_that_its_own_minimum_is_not_kept)
         const char *first_line, *password;
         size_t messages;
     } cases[] = {{configure, "x", 1},
-                 {NULL, "md=150000", 1},
-                 {NULL, "d=150000", 1},
-                 {NULL, "md=512", 0},
-                 {NULL, "x", 0}};
+                 {nullptr, "md=150000", 1},
+                 {nullptr, "d=150000", 1},
+                 {nullptr, "md=512", 0},
+                 {nullptr, "x", 0}};
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         char line[256];
         struct rig *rig = rig_new("regtest");
         rig->grain_target = rig_target(rig, 698);
         rig_start(rig);
         uint64_t session = rig_connect(rig, "10.0.0.1");
-        if (cases[i].first_line != NULL)
+        if (cases[i].first_line != nullptr)
             rig_send(rig, session, cases[i].first_line);
         rig_send(rig, session, "{\"id\":2,\"method\":\"mining.subscribe\",\"params\":[]}");
         snprintf(line, sizeof(line),

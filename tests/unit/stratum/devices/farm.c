@@ -76,19 +76,19 @@ void farm_hang_up(struct farm *farm, struct farm_device *device)
 static const char *skip(const char *line, const char *end, const char *start)
 {
     size_t size = strlen(start);
-    return (size_t)(end - line) > size && memcmp(line, start, size) == 0 ? line + size : NULL;
+    return (size_t)(end - line) > size && memcmp(line, start, size) == 0 ? line + size : nullptr;
 }
 
 static void read_line(struct farm *farm, struct farm_device *device, const char *line,
                       const char *end)
 {
     const char *method = skip(line, end, "{\"id\":null,\"method\":\""), *at;
-    if (method == NULL)
+    if (method == nullptr)
         return;
-    if ((at = skip(method, end, "mining.set_difficulty\",\"params\":[")) != NULL)
-        device->difficulty = strtod(at, NULL);
-    device->refusals += skip(method, end, "client.show_message\",\"params\":[\"Device") != NULL;
-    if ((at = skip(method, end, "mining.notify\",\"params\":[\"")) == NULL)
+    if ((at = skip(method, end, "mining.set_difficulty\",\"params\":[")) != nullptr)
+        device->difficulty = strtod(at, nullptr);
+    device->refusals += skip(method, end, "client.show_message\",\"params\":[\"Device") != nullptr;
+    if ((at = skip(method, end, "mining.notify\",\"params\":[\"")) == nullptr)
         return;
     const char *coinbase = at + 8 + 3 + 64 + 3;
     const char *branches = memchr(coinbase, '[', (size_t)(end - coinbase));
@@ -219,8 +219,8 @@ struct farm_device *farm_add(struct farm *farm, struct farm_model model)
 {
     assert(farm->count < FARM_DEVICES_MAX);
     struct farm_device *device = &farm->devices[farm->count++];
-    model.agent = model.agent != NULL ? model.agent : "Antminer S21 Pro/1";
-    model.password = model.password != NULL ? model.password : "x";
+    model.agent = model.agent != nullptr ? model.agent : "Antminer S21 Pro/1";
+    model.password = model.password != nullptr ? model.password : "x";
     model.host = model.host > 0 ? model.host : FARM_DEVICES_MAX + (unsigned)farm->count;
     model.worker = model.worker > 0 ? model.worker : FARM_DEVICES_MAX + (unsigned)farm->count;
     model.hashrate = model.hashrate > 0 ? model.hashrate : 200e12;

@@ -75,7 +75,7 @@ UNIT_TEST(least_extranonce_lasts_each_kind_until_the_next_job)
     const double job_s =
         (double)stratum_config_default(chain_params_by_name("bitcoin")).refresh_ms / 1000;
     const struct miner_kind *kind;
-    for (size_t i = 0; (kind = miner_kind_at(i)) != NULL; i++) {
+    for (size_t i = 0; (kind = miner_kind_at(i)) != nullptr; i++) {
         if (2 * kind->hashrate_typical * job_s > ldexp(1, 32 + 8 * kind->extranonce2_min))
             fail_msg("%s runs out of headers", kind->pattern);
     }
@@ -98,8 +98,8 @@ UNIT_TEST(new_antminers_do_not_inherit_the_limit_of_old_ones)
 UNIT_TEST(every_row_can_be_reached_and_fits_the_own_work)
 {
     const struct miner_kind *row;
-    for (size_t i = 0; (row = miner_kind_at(i)) != NULL; i++) {
-        const char *agent = miner_kind_at(i + 1) == NULL ? "something new" : row->pattern;
+    for (size_t i = 0; (row = miner_kind_at(i)) != nullptr; i++) {
+        const char *agent = miner_kind_at(i + 1) == nullptr ? "something new" : row->pattern;
         assert_ptr_equal(row->is_v2 ? miner_kind_find_extended(agent, row->extranonce_asked)
                                     : miner_kind_find(agent, false),
                          row);

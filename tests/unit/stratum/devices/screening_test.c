@@ -133,9 +133,9 @@ UNIT_TEST(fault_is_found_despite_solo_slices_or_a_high_difficulty)
         const char *agent, *password;
         double hashrate;
         int64_t ms;
-    } cases[] = {{NULL, "solo=50", 0, 15 * MINUTE},
+    } cases[] = {{nullptr, "solo=50", 0, 15 * MINUTE},
                  {"ccminer/2.3", "sd=131072", 1e9, 15 * MINUTE},
-                 {NULL, "d=3000000", 0, 6 * HOUR},
+                 {nullptr, "d=3000000", 0, 6 * HOUR},
                  {"cgminer/4.11.1", "x", 1e12, NAMED_MS},
                  {"cgminer/4.11.1", "x", 200e9, 30 * MINUTE}};
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {

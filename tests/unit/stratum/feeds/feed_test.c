@@ -35,7 +35,7 @@ UNIT_TEST(miner_changes_to_another_pool_and_back_on_its_connection)
 
     rig_work(rig, 0x12, true);
     rig_expect(rig, miner.session, "");
-    rig_feed_assign(&miner, NULL);
+    rig_feed_assign(&miner, nullptr);
     rig_miner_read(&miner);
     assert_true(miner.job.is_clean);
     struct rig_solution solution = rig_miner_mine(&miner, 1e-6);
@@ -111,7 +111,7 @@ UNIT_TEST(miners_wait_connected_while_there_is_no_work)
     assert_true(rig_totals(rig).is_paused);
     assert_string_equal(rig_totals(rig).pause_reason, "still syncing");
     struct rig_miner late = {.rig = rig, .session = rig_connect(rig, "192.0.2.8")};
-    rig_miner_begin(&late, "cgminer/4.12", RIG_ADDRESS ".late", NULL);
+    rig_miner_begin(&late, "cgminer/4.12", RIG_ADDRESS ".late", nullptr);
     rig_run_ms(rig, 60000);
     rig_assert_open(rig, late.session);
     assert_int_equal(late.jobs_count, 0);
@@ -156,7 +156,7 @@ UNIT_TEST(miner_is_told_which_version_bits_the_pool_allows)
     solution.version_mask = 0x1fffe000;
     solution.version_bits = 0x2000;
     rig_miner_expect(&miner, &solution, RIG_BAD_VERSION);
-    rig_feed_assign(&miner, NULL);
+    rig_feed_assign(&miner, nullptr);
     text = rig_miner_read(&miner);
     assert_non_null(strstr(text, "\"mining.set_version_mask\",\"params\":[\"1fffe000\"]"));
     stratum_feed_close(rig->stratum, pool.feed, rig->now);
@@ -222,7 +222,7 @@ UNIT_TEST(closed_feed_reports_no_share)
 static struct rig_miner begin_waiting(struct rig *rig)
 {
     struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.8")};
-    rig_miner_begin(&miner, "Antminer S19", RIG_ADDRESS ".rig", NULL);
+    rig_miner_begin(&miner, "Antminer S19", RIG_ADDRESS ".rig", nullptr);
     return miner;
 }
 
@@ -234,8 +234,8 @@ static void read_extranonce(struct rig_miner *miner)
     assert_non_null(at);
     at = strchr(at, '[') + 2;
     assert_int_equal(strcspn(at, "\""), 2);
-    number = (unsigned)strtoul(at, NULL, 16);
-    size = (unsigned)strtoul(at + 4, NULL, 10);
+    number = (unsigned)strtoul(at, nullptr, 16);
+    size = (unsigned)strtoul(at + 4, nullptr, 10);
     miner->extranonce1_size = 1;
     miner->extranonce1[0] = (uint8_t)number;
     miner->extranonce2_size = size;
@@ -269,7 +269,7 @@ UNIT_TEST(pool_with_short_extranonce_changes_that_of_the_miner)
 
     // The node's own work has room for any extranonce.
     rig_work(rig, 0x12, true);
-    rig_feed_assign(&rigid, NULL);
+    rig_feed_assign(&rigid, nullptr);
     rig_miner_read(&rigid);
     struct rig_solution solution = rig_miner_mine(&rigid, 1e-6);
     size_t before = rig->shares_count;
@@ -381,7 +381,7 @@ UNIT_TEST(feed_expects_shares_under_way_and_accepts_none_after_its_end)
     rig_feed_assign(&miner, &pool);
     rig_miner_read(&miner);
     struct rig_job foreign = miner.job;
-    assert_int_equal(stratum_feed_move(rig->stratum, pool.feed, NULL, 8, rig->now), 1);
+    assert_int_equal(stratum_feed_move(rig->stratum, pool.feed, nullptr, 8, rig->now), 1);
     rig_miner_read(&miner);
     miner.job = foreign;
 
@@ -405,7 +405,7 @@ UNIT_TEST(feed_expects_the_share_whose_hash_is_pending)
     struct rig_feed pool;
     rig_feed_open(&pool, rig, 8);
     struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.8")};
-    rig_miner_begin(&miner, "cgminer/4.12", RIG_OTHER_ADDRESS ".rig", NULL);
+    rig_miner_begin(&miner, "cgminer/4.12", RIG_OTHER_ADDRESS ".rig", nullptr);
     rig_feed_work(&pool, 0x55, true);
     rig_feed_assign(&miner, &pool);
     rig_miner_read(&miner);
@@ -516,7 +516,7 @@ UNIT_TEST(clean_job_that_is_owed_survives_an_upgrade)
     struct rig *rig = open_farm(sessions);
     rig_work(rig, 0x22, true);
     assert_served(rig, sessions, 2, true, ",true]}");
-    rig_pass_on(rig, NULL);
+    rig_pass_on(rig, nullptr);
     // The new process has no template yet.
     assert_int_equal(stratum_next_deadline(rig->stratum).ms, rig->now.mono.ms);
     rig_pass_ms(rig, 0);
@@ -556,7 +556,7 @@ UNIT_TEST(only_present_miners_move_and_no_more_than_asked)
     for (size_t i = 0; i < 3; i++)
         stratum_feed_assign(rig->stratum, stratum_v1_channel(miners[i].session), pool.feed,
                             rig->now);
-    assert_int_equal(stratum_feed_move(rig->stratum, pool.feed, NULL, 1, rig->now), 1);
+    assert_int_equal(stratum_feed_move(rig->stratum, pool.feed, nullptr, 1, rig->now), 1);
     assert_int_equal(stratum_feed_view(pool.feed, rig->now).miners, 1);
     stratum_feed_close(rig->stratum, pool.feed, rig->now);
     rig_free(rig);
@@ -601,7 +601,7 @@ UNIT_TEST(first_job_after_a_login_without_work_is_clean)
     rig_work(rig, 0x11, true);
     stratum_hold(rig->stratum, "no daemon", rig->now);
     struct rig_miner late = {.rig = rig, .session = rig_connect(rig, "192.0.2.8")};
-    rig_miner_begin(&late, "cgminer/4.12", RIG_ADDRESS ".late", NULL);
+    rig_miner_begin(&late, "cgminer/4.12", RIG_ADDRESS ".late", nullptr);
     rig_work(rig, 0x11, false);
     rig_run_ms(rig, 5000);
     rig_miner_read(&late);

@@ -46,7 +46,7 @@ UNIT_TEST(solo_has_its_part_of_the_time_that_the_split_leaves)
         char user[128];
         unsigned there_s = 0, solo_s = 0;
         snprintf(user, sizeof(user), RIG_ADDRESS "+solo=%u", cases[i][1]);
-        rig_miner_begin(&miner, "test/1", user, NULL);
+        rig_miner_begin(&miner, "test/1", user, nullptr);
         begin_split(rig, &pool, cases[i][0]);
         rig_feed_assign(&miner, &pool);
         rig_run_ms(rig, 60000); // The job from before the split has expired.
@@ -99,7 +99,7 @@ UNIT_TEST(low_difficulty_of_one_side_does_not_carry_over)
     await_side(&miner, &pool, true);
     assert_true(miner.difficulty <= pool.difficulty);
     stratum_set_split(rig->stratum, 0, rig->now);
-    rig_feed_assign(&miner, NULL);
+    rig_feed_assign(&miner, nullptr);
     assert_true(!is_there(&miner, &pool) && miner.difficulty > 10 * pool.difficulty);
     end(rig, &pool);
 }
@@ -134,7 +134,7 @@ UNIT_TEST(device_that_cannot_take_the_other_coinbase_stays)
     struct rig *rig = rig_with_fall_back();
     struct rig_feed pool;
     struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.1")};
-    rig_miner_begin(&miner, "NerdMiner/1.7", RIG_ADDRESS "+solo", NULL);
+    rig_miner_begin(&miner, "NerdMiner/1.7", RIG_ADDRESS "+solo", nullptr);
     begin_split(rig, &pool, 100);
     assert_stays(&miner, &pool, "coinbase");
     end(rig, &pool);
@@ -176,7 +176,7 @@ UNIT_TEST(members_of_a_group_follow_their_own_feeds)
                             rig->now);
     for (int second = 0; second < 2 * PERIOD_S; second++) {
         rig_run_ms(rig, 1000);
-        for (const struct v2_message *message; (message = rig_v2_next(v2)) != NULL;) {
+        for (const struct v2_message *message; (message = rig_v2_next(v2)) != nullptr;) {
             for (size_t i = 0; i < 3; i++)
                 rig_v2_apply(&channels[i], message);
         }

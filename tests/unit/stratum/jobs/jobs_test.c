@@ -71,7 +71,7 @@ static double difficulty_with(const char *user_and_password, double grain, const
     struct rig_miner miner = {.rig = rig};
     miner.session = rig_connect(rig, "192.0.2.1");
     rig_send(rig, miner.session, "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[]}");
-    if (suggest != NULL)
+    if (suggest != nullptr)
         rig_send(rig, miner.session, suggest);
     rig_take(rig, miner.session);
     char line[400];
@@ -90,18 +90,18 @@ UNIT_TEST(miners_wishes_about_difficulty_are_honoured)
     static const char target[] = "{\"id\":null,\"method\":\"mining.suggest_target\",\"params\":["
                                  "\"7fff80000000000000000000000"
                                  "0000000000000000000000000\"]}";
-    assert_true(difficulty_with("\"" RIG_ADDRESS "\",\"x\"", 1e6, NULL) == 512);
+    assert_true(difficulty_with("\"" RIG_ADDRESS "\",\"x\"", 1e6, nullptr) == 512);
     assert_true(difficulty_with("\"" RIG_ADDRESS "\",\"d=77\"", 1e6, suggest) == 77);
     assert_true(difficulty_with("\"" RIG_ADDRESS ".w+33\",\"x\"", 1e6, suggest) == 33);
     assert_true(difficulty_with("\"" RIG_ADDRESS "\",\"sd=20\"", 1e6, suggest) == 20);
     assert_true(difficulty_with("\"" RIG_ADDRESS "\",\"md=2000\"", 1e6, suggest) == 2000);
     assert_true(difficulty_with("\"" RIG_ADDRESS "\",\"x\"", 1e6, suggest) == 100);
     assert_true(difficulty_with("\"" RIG_ADDRESS "\",\"x\"", 1e6, target) == 131072);
-    assert_true(difficulty_with("\"" RIG_ADDRESS "\",\"d=0.001\"", 1e6, NULL) == 0.001);
+    assert_true(difficulty_with("\"" RIG_ADDRESS "\",\"d=0.001\"", 1e6, nullptr) == 0.001);
     // The operator's minimum applies to all miners.
-    assert_true(difficulty_with("\"" RIG_ADDRESS "\",\"d=1e-12\"", 1e6, NULL) == 1e-9);
+    assert_true(difficulty_with("\"" RIG_ADDRESS "\",\"d=1e-12\"", 1e6, nullptr) == 1e-9);
     // Never above the grain difficulty, because shares with credit would be lost.
-    assert_true(difficulty_with("\"" RIG_ADDRESS "\",\"d=77\"", 50.5, NULL) == 50);
+    assert_true(difficulty_with("\"" RIG_ADDRESS "\",\"d=77\"", 50.5, nullptr) == 50);
 }
 
 UNIT_TEST(minimum_difficulty_may_be_negotiated_while_mining)
@@ -361,14 +361,14 @@ UNIT_TEST(fixed_difficulty_gives_way_before_it_becomes_a_flood)
     rig_start(rig);
     struct rig_miner miner = {.rig = rig};
     miner.session = rig_connect(rig, "192.0.2.7");
-    rig_miner_begin(&miner, "test/1", RIG_ADDRESS ".w+0.0000001", NULL);
+    rig_miner_begin(&miner, "test/1", RIG_ADDRESS ".w+0.0000001", nullptr);
     assert_true(miner.difficulty == 1e-7);
     // A hundred shares per second, until the difficulty rises.
     size_t shares = 0;
     bool is_told = false;
     while (miner.difficulty < 2e-7 && shares < 1000) {
         rig_pass_ms(rig, 10);
-        is_told = strstr(rig_miner_share(&miner), "client.show_message") != NULL || is_told;
+        is_told = strstr(rig_miner_share(&miner), "client.show_message") != nullptr || is_told;
         shares++;
     }
     assert_true(shares >= 64 && shares < 200);
@@ -394,7 +394,7 @@ static void check_random_header(struct rig *rig, bool is_early, uint8_t prev)
     memset(own, 0, sizeof(own));
     memset(own, 'p', 42 + script_sig + (kind == 1 ? 60 + draw(rig, 150) : 0));
     own[RIG_SCRIPT_SIG_AT] = (char)script_sig;
-    rig->own_prefix = kind == 0 ? NULL : own;
+    rig->own_prefix = kind == 0 ? nullptr : own;
     rig->version = 0x20000000 | draw(rig, 256);
     rig_work_sized(rig, prev, true, 80 + draw(rig, 3000), draw(rig, 17));
     struct rig_miner miner = rig_miner_open(rig, is_early ? "bitaxe/BM1370/v2.14.2" : "test/1");

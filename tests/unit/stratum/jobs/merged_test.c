@@ -87,7 +87,7 @@ static bool finds_aux_block(const char *user)
     rig->aux_target = rig_target(rig, 1e-6);
     rig_start(rig);
     struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.1")};
-    rig_miner_begin(&miner, "test/1", user, NULL);
+    rig_miner_begin(&miner, "test/1", user, nullptr);
     struct rig_solution solution = rig_miner_mine(&miner, 1.01e-6);
     rig_miner_expect(&miner, &solution, "null");
     bool is_found = rig->shares_count > 0 && rig->shares[0].share.is_aux_block;
@@ -140,8 +140,8 @@ static void fill_in(const struct scene *scene, const char *text, char out[600])
 {
     size_t size = 0;
     for (; *text != '\0'; text++) {
-        bool is_mark = *text == '%' && text[1] != '\0' && strchr("LDO", text[1]) != NULL;
-        const char *address = !is_mark         ? NULL
+        bool is_mark = *text == '%' && text[1] != '\0' && strchr("LDO", text[1]) != nullptr;
+        const char *address = !is_mark         ? nullptr
                               : text[1] == 'L' ? scene->litecoin
                               : text[1] == 'D' ? scene->dogecoin
                                                : scene->other;
@@ -177,11 +177,11 @@ static void assert_accepted(struct scene *scene, const char *user, const char *p
                             const struct script *aux)
 {
     const char *answer = log_in(scene, user, password);
-    if (strstr(answer, "{\"id\":2,\"result\":true") == NULL)
+    if (strstr(answer, "{\"id\":2,\"result\":true") == nullptr)
         fail_msg("%s, %s: %s", user, password, answer);
     struct stratum_session_view view = rig_view(scene->rig, scene->session);
     assert_int_equal(view.payout->size, 22);
-    assert_string_equal(view.worker, strchr(user, '.') != NULL ? "rig" : "");
+    assert_string_equal(view.worker, strchr(user, '.') != nullptr ? "rig" : "");
     assert_true(script_equal(&scene->rig->asked_payee.aux, aux));
     if (aux->size == 0)
         assert_null(view.aux_payout);
@@ -231,8 +231,8 @@ static void assert_refused(struct scene *scene, const char *user, const char *pa
                            const char *reason)
 {
     const char *answer = log_in(scene, user, password);
-    if (strstr(answer, "{\"id\":2,\"result\":false,\"error\":[24,\"") == NULL ||
-        strstr(answer, reason) == NULL)
+    if (strstr(answer, "{\"id\":2,\"result\":false,\"error\":[24,\"") == nullptr ||
+        strstr(answer, reason) == nullptr)
         fail_msg("%s, %s: \"%s\" does not say \"%s\"", user, password, answer, reason);
     assert_int_equal(rig_count(answer, "\n"), 1);
 }
@@ -342,7 +342,7 @@ UNIT_TEST(share_is_accepted_under_a_name_with_both_addresses)
     rig->config.difficulty_fixed = 1e-7;
     rig_start(rig);
     struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.1")};
-    rig_miner_begin(&miner, "test/1", RIG_ADDRESS "," DOGECOIN ".rig", NULL);
+    rig_miner_begin(&miner, "test/1", RIG_ADDRESS "," DOGECOIN ".rig", nullptr);
     assert_non_null(strstr(rig_miner_share(&miner), "\"result\":true"));
     assert_string_equal(rig->judged_worker, "rig");
     snprintf(miner.user, sizeof(miner.user), "%s", DOGECOIN "," RIG_ADDRESS ".two");
@@ -362,7 +362,7 @@ UNIT_TEST(resumed_session_of_another_auxiliary_address_begins_anew)
     rig_start(rig);
     static const char *const users[] = {RIG_ADDRESS "," DOGECOIN, RIG_ADDRESS ",none"};
     struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.1")};
-    rig_miner_begin(&miner, "test/1", users[0], NULL);
+    rig_miner_begin(&miner, "test/1", users[0], nullptr);
     for (size_t i = 0; i < 2; i++) {
         stratum_disconnected(rig->stratum, miner.session, rig->now);
         miner.session = rig_connect(rig, "192.0.2.1");

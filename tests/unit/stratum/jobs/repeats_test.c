@@ -36,7 +36,7 @@ UNIT_TEST(only_the_same_content_gets_a_later_time)
     assert_int_equal(lead_after_work(&miner, 300, 4), 0);
     assert_int_equal(lead_after_work(&miner, 301, 3), 0);
     assert_int_equal(lead_after_work(&miner, 300, 3), STEP);
-    rig_pass_on(rig, NULL);
+    rig_pass_on(rig, nullptr);
     assert_int_equal(lead_after_work(&miner, 300, 3), 2 * STEP);
     rig_free(rig);
 }
@@ -124,7 +124,7 @@ UNIT_TEST(job_of_another_pool_returns_with_a_later_time_after_many_own_jobs)
         rig_feed_assign(&miner, &pool);
         rig_miner_read(&miner);
         uint32_t before = miner.job.time;
-        rig_feed_assign(&miner, NULL);
+        rig_feed_assign(&miner, nullptr);
         for (uint8_t i = 0; i < 2 * LIMIT_SESSION_JOBS; i++) {
             rig_work(rig, (uint8_t)(0x11 + has_blocks * (i + 1)), has_blocks);
             rig_miner_read(&miner);

@@ -29,7 +29,8 @@ static void assert_part(const char *user, const char *password, unsigned percent
     struct rig *rig = rig_calm();
     uint64_t session = rig_connect(rig, "192.0.2.1");
     const char *answer = log_in(rig, session, user, password);
-    if (strstr(answer, "\"result\":true") == NULL || rig_view(rig, session).solo_percent != percent)
+    if (strstr(answer, "\"result\":true") == nullptr ||
+        rig_view(rig, session).solo_percent != percent)
         fail_msg("\"%s\", \"%s\": %u, not %u: %s", user, password,
                  rig_view(rig, session).solo_percent, percent, answer);
     if (percent == 0 || percent == 100)
@@ -131,7 +132,7 @@ UNIT_TEST(shares_of_both_slices_count)
 {
     struct rig *rig = rig_calm();
     struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.1")};
-    rig_miner_begin(&miner, "test/1", RIG_ADDRESS ".rig+solo=50", NULL);
+    rig_miner_begin(&miner, "test/1", RIG_ADDRESS ".rig+solo=50", nullptr);
     for (int i = 0; i < 3; i++) {
         bool was_solo = rig->asked_solo;
         struct rig_job old = miner.job;
@@ -157,9 +158,9 @@ UNIT_TEST(solo_block_is_reported_and_is_no_grain)
     rig->network_target = rig_target(rig, 1e-5);
     rig_start(rig);
     struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.1")};
-    rig_miner_begin(&miner, "test/1", RIG_ADDRESS ".rig+solo", NULL);
+    rig_miner_begin(&miner, "test/1", RIG_ADDRESS ".rig+solo", nullptr);
     struct rig_solution solution = rig_miner_mine(&miner, 1e-5);
-    rig_pass_on(rig, NULL); // an upgrade of the node
+    rig_pass_on(rig, nullptr); // an upgrade of the node
     assert_int_equal(rig_view(rig, miner.session).solo_percent, 100);
     rig_miner_expect(&miner, &solution, "null");
     assert_int_equal(rig->shares_count, 1);
@@ -181,7 +182,7 @@ UNIT_TEST(solo_miner_on_a_test_chain_keeps_its_difficulty)
     rig->has_toy_blocks = true;
     rig_start(rig);
     struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.1")};
-    rig_miner_begin(&miner, "test/1", RIG_ADDRESS ".rig+solo", NULL);
+    rig_miner_begin(&miner, "test/1", RIG_ADDRESS ".rig+solo", nullptr);
     assert_true(miner.difficulty > 9e-6 && miner.difficulty < 2e-5);
     assert_non_null(strstr(rig_miner_share(&miner), "true"));
     assert_true(rig->shares[0].share.is_block);
@@ -193,7 +194,7 @@ UNIT_TEST(only_a_device_that_always_mines_solo_needs_no_short_coinbase)
     struct rig *rig = rig_calm();
     rig_work_sized(rig, 0x22, true, 2226, 3);
     struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.1")};
-    rig_miner_begin(&miner, "Antminer S19/x", RIG_ADDRESS ".s19+solo", NULL);
+    rig_miner_begin(&miner, "Antminer S19/x", RIG_ADDRESS ".s19+solo", nullptr);
     assert_int_equal(miner.jobs_count, 1);
     assert_int_equal(rig->refused_count, 0);
     rig_work_sized(rig, 0x33, true, 2226, 3);

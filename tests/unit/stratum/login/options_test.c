@@ -34,7 +34,7 @@ struct outcome {
 static struct rig *open_rig(bool has_aux)
 {
     struct rig *rig = rig_new("regtest");
-    rig->config.aux_chain = has_aux ? aux_chain_by_name("dogecoin") : NULL;
+    rig->config.aux_chain = has_aux ? aux_chain_by_name("dogecoin") : nullptr;
     rig->has_mined_without_aux = true;
     rig_start(rig);
     rig_work(rig, 1, true);
@@ -47,7 +47,7 @@ static struct outcome outcome_of(struct rig *rig, struct channel_id channel)
     struct stratum_session_view view = rig_view_channel(rig, channel);
     struct buffer out = buffer_init_fixed(outcome.text, TEXT_SIZE - 1);
     write_format(&out, "%s|", view.worker);
-    miner_options_write(&view.options, view.aux_payout != NULL ? rig->config.aux_chain : NULL,
+    miner_options_write(&view.options, view.aux_payout != nullptr ? rig->config.aux_chain : nullptr,
                         &out);
     write_format(&out, "|%s", view.ignored_options);
     outcome.text[out.size] = '\0';
@@ -65,7 +65,7 @@ static struct outcome authorize(struct rig *rig, uint64_t session, const char *u
              password);
     rig_send(rig, session, line);
     const char *answer = strstr(rig_take(rig, session), refused);
-    if (answer == NULL)
+    if (answer == nullptr)
         return outcome_of(rig, stratum_v1_channel(session));
     snprintf(outcome.text, TEXT_SIZE, "%s", answer + strlen(refused));
     return outcome;
@@ -119,7 +119,7 @@ static struct outcome reasons_of(const struct rig *rig)
 static void expect(struct outcome outcome, const char *wanted, const char *user,
                    const char *password)
 {
-    size_t size = strchr(wanted, '|') != NULL ? TEXT_SIZE : strlen(wanted);
+    size_t size = strchr(wanted, '|') != nullptr ? TEXT_SIZE : strlen(wanted);
     if (strncmp(outcome.text, wanted, size) != 0)
         fail_msg("\"%s\", \"%s\": %s, not %s", user, password, outcome.text, wanted);
 }
@@ -397,7 +397,7 @@ static void write_option(struct random *random, size_t which, struct miner_optio
     char text[64] = "c=BTC";
     if (which < 3) {
         const char *number = pick(random, numbers, COUNT(numbers));
-        *difficulties[which] = strtod(number, NULL);
+        *difficulties[which] = strtod(number, nullptr);
         snprintf(text, sizeof(text), "%s%s", keys[which], number);
     } else if (which == 3) {
         team_from_text("reef-1", 6, &options->team);
@@ -550,7 +550,7 @@ UNIT_TEST(login_for_the_other_coin_is_refused_with_its_name)
 }
 
 struct cutting_device {
-    const char *agent; // NULL: any device of Stratum V2
+    const char *agent; // nullptr: any device of Stratum V2
     size_t size;
     bool cuts_password;
 };
@@ -566,12 +566,12 @@ static struct outcome log_in_cut(struct rig *rig, struct cutting_device device, 
     memcpy(field, head, strlen(head));
     snprintf(field + device.size - kept, kept + 1, "%s", options);
     struct outcome outcome =
-        device.agent == NULL
+        device.agent == nullptr
             ? over_v2(rig, field)
             : authorize(rig, subscribe_as(rig, device.agent), device.cuts_password ? ME : field,
                         device.cuts_password ? field : password);
     const char *bar = strchr(outcome.text, '|');
-    if (bar != NULL)
+    if (bar != nullptr)
         memmove(outcome.text, bar + 1, strlen(bar));
     return outcome;
 }
@@ -581,14 +581,14 @@ static bool is_faithful(struct outcome outcome, const char *meant)
 {
     char option[TEXT_SIZE];
     const char *bar = strchr(outcome.text, '|');
-    if (bar == NULL)
-        return strstr(outcome.text, "This device may cut the") != NULL;
+    if (bar == nullptr)
+        return strstr(outcome.text, "This device may cut the") != nullptr;
     for (const char *at = outcome.text; at < bar; at += strcspn(at, ",|") + 1) {
         snprintf(option, sizeof(option), ",%.*s,", (int)strcspn(at, ",|"), at);
-        if (strcmp(option, ",x,") != 0 && strstr(meant, option) == NULL)
+        if (strcmp(option, ",x,") != 0 && strstr(meant, option) == nullptr)
             return false;
     }
-    return strstr(bar, "may be cut off") != NULL;
+    return strstr(bar, "may be cut off") != nullptr;
 }
 
 static void try_every_cut(struct cutting_device device, const char *options, const char *meant)
@@ -615,7 +615,7 @@ UNIT_TEST(no_cut_is_silent_or_makes_another_option)
                                                     {"SparkMiner/2", 119, false},
                                                     {"SparkMiner/2", sizeof(ME) + 31, false},
                                                     {"SparkMiner/2", 63, true},
-                                                    {NULL, 255, false}};
+                                                    {nullptr, 255, false}};
     static const char *const cases[][2] = {
         {"+solo=20%+d=1024", ",solo=20,d=1024,"},
         {",SOLO = 100", ",solo=100,"},
@@ -665,7 +665,7 @@ UNIT_TEST(only_an_ambiguous_end_at_the_devices_own_limit_loses_its_effect)
         {"cgminer/4.9.0", 63, "+solo", "x", "solo=100|"},
         {"bitaxe/BM1370/v2.14.0", 63, "+solo", "x", "solo=100|"},
         {"bitaxe/BM1370/v2.14.0", 255, "+solo", "x", "solo=100|"},
-        {NULL, 254, "+solo", "x", "solo=100|"},
+        {nullptr, 254, "+solo", "x", "solo=100|"},
         {"some-proxy/1", 63, "+solo=2", "x", "solo=2|" CUT_NAME},
         {"some-proxy/1", 63, "", "x", "x|"},
     };

@@ -83,7 +83,7 @@ UNIT_TEST(share_is_taken_under_the_name_with_its_team_and_without)
     struct rig *rig = rig_started();
     rig_work(rig, 1, true);
     struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.1")};
-    rig_miner_begin(&miner, "test/1", RIG_ADDRESS ".rig@red", NULL);
+    rig_miner_begin(&miner, "test/1", RIG_ADDRESS ".rig@red", nullptr);
     assert_non_null(strstr(rig_miner_share(&miner), "\"result\":true"));
     snprintf(miner.user, sizeof(miner.user), "%s", RIG_ADDRESS ".rig");
     assert_non_null(strstr(rig_miner_share(&miner), "\"result\":true"));

@@ -59,7 +59,7 @@ UNIT_TEST(answers_keep_the_order_of_the_requests)
     gather_end(rig->stratum, rig->now);
     const char *const answers[] = {"true", RIG_DUPLICATE, RIG_MALFORMED, "true", "\"id\":91"};
     const char *text = rig_take(rig, miner.session);
-    for (size_t i = 0; i < sizeof(answers) / sizeof(answers[0]) && text != NULL; i++)
+    for (size_t i = 0; i < sizeof(answers) / sizeof(answers[0]) && text != nullptr; i++)
         text = strstr(text, answers[i]);
     assert_non_null(text);
     rig_free(rig);

@@ -217,8 +217,8 @@ UNIT_TEST(malformed_submits_are_20)
         char params[400];
         size_t size = 0;
         for (const char *at = forms[i]; *at != '\0'; at++) {
-            const char *text = *at != '%' ? NULL : at[1] == 'u' ? miner.user : miner.job.id;
-            if (text != NULL) {
+            const char *text = *at != '%' ? nullptr : at[1] == 'u' ? miner.user : miner.job.id;
+            if (text != nullptr) {
                 size += (size_t)snprintf(params + size, sizeof(params) - size, "%s", text);
                 at++;
             } else {
@@ -336,7 +336,7 @@ UNIT_TEST(version_rolled_shares_that_differ_in_bits_only_are_no_duplicates)
     for (uint32_t bits = 0; bits < 16; bits++) {
         solution.version_bits = bits << 13;
         rig_miner_submit(&miner, &solution);
-        duplicates += strstr(rig_miner_read(&miner), "[22,") != NULL ? 1 : 0;
+        duplicates += strstr(rig_miner_read(&miner), "[22,") != nullptr ? 1 : 0;
     }
     assert_int_equal(duplicates, 0);
     rig_miner_submit(&miner, &solution);

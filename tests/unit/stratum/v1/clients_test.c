@@ -66,7 +66,7 @@ static void expect(struct talk *talk, const char *pattern)
 static struct rig_solution mine(struct talk *talk, const char *line)
 {
     struct rig_solution solution;
-    bool wants_bits = strstr(line, "$BITS") != NULL;
+    bool wants_bits = strstr(line, "$BITS") != nullptr;
     for (;;) {
         solution = rig_miner_mine(&talk->miner, talk->miner.difficulty);
         if (wants_bits) {
@@ -119,7 +119,7 @@ static void say(struct talk *talk, const char *line)
     struct placeholder placeholders[] = {{.name = "$JOB"},   {.name = "$EN2"},   {.name = "$TIME"},
                                          {.name = "$NONCE"}, {.name = "$SHORT"}, {.name = "$BITS"},
                                          {.name = "$NAME"}};
-    if (strstr(line, "$NONCE") != NULL || strstr(line, "$SHORT") != NULL)
+    if (strstr(line, "$NONCE") != nullptr || strstr(line, "$SHORT") != nullptr)
         solution = mine(talk, line);
     snprintf(placeholders[0].text, 40, "%s", talk->miner.job.id);
     hex_encode(solution.extranonce2, talk->miner.extranonce2_size, placeholders[1].text);
@@ -156,7 +156,7 @@ static void play(struct rig *rig, const char *const *lines, size_t count)
         if (line[0] == '>') {
             say(&talk, line + 2);
         } else if (line[0] == '~') {
-            rig_run_ms(rig, strtol(line + 1, NULL, 10) * 1000);
+            rig_run_ms(rig, strtol(line + 1, nullptr, 10) * 1000);
             take_answer(&talk);
         } else {
             connect_anew(&talk);
@@ -274,7 +274,7 @@ static double difficulty_sent(const char *chain, const char *agent, double diffi
     rig->grain_target = rig->link_target = rig_target(rig, 1000);
     rig_start(rig);
     struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.44")};
-    rig_miner_begin(&miner, agent, RIG_OTHER_ADDRESS ".rig", NULL);
+    rig_miner_begin(&miner, agent, RIG_OTHER_ADDRESS ".rig", nullptr);
     assert_true(rig_view(rig, miner.session).difficulty == difficulty);
     rig_free(rig);
     return miner.difficulty;

@@ -369,10 +369,10 @@ static bool is_read_by_both(const char *text, size_t size)
     struct line line;
     char method[64];
     struct json *json = json_parse(text, size, 100);
-    bool is_object = json != NULL && json_is_object(json_root(json));
+    bool is_object = json != nullptr && json_is_object(json_root(json));
     bool is_both = line_parse(text, size, &line) && is_object;
     // The general parser accepts a newline as white space; the scanner never receives one.
-    if (is_object && !is_both && memchr(text, '\n', size) == NULL)
+    if (is_object && !is_both && memchr(text, '\n', size) == nullptr)
         fail_msg("refused: %s", text);
     if (is_both) {
         struct json_value value = json_get(json_root(json), "method");

@@ -120,7 +120,7 @@ UNIT_TEST(channels_with_one_payout_share_their_jobs)
         rig_work(rig, 0x22, round == 0);
         size_t for_group = 0;
         const struct v2_message *message;
-        while ((message = rig_v2_next(v2)) != NULL) {
+        while ((message = rig_v2_next(v2)) != nullptr) {
             assert_int_not_equal(message->type, V2_SET_TARGET);
             for_group += message->type == V2_NEW_EXTENDED_JOB &&
                          message->new_extended_job.channel_id == first.group;
@@ -162,7 +162,7 @@ UNIT_TEST(proxy_stays_connected_while_its_miners_are_off)
         rig_run_ms(rig, 12 * 3600000);
         struct rig_v2_channel channel = rig_v2_channel(v2, EXTENDED, RIG_ADDRESS);
         rig_run_ms(rig, rig->config.idle_ms - 1);
-        while (rig_v2_next(v2) != NULL)
+        while (rig_v2_next(v2) != nullptr)
             continue;
         struct v2_message close = {.type = V2_CLOSE_CHANNEL,
                                    .channel_reason.channel_id = channel.id};
@@ -201,7 +201,7 @@ UNIT_TEST(miner_with_only_invalid_shares_loses_its_channel)
     bad.submit.job_id += 1000;
     for (int i = 0; i <= 180; i += 20) {
         rig_v2_send(scene.v2, &bad);
-        while ((message = rig_v2_next(scene.v2)) != NULL) {
+        while ((message = rig_v2_next(scene.v2)) != nullptr) {
             assert_int_not_equal(message->type, V2_RECONNECT);
             closes += message->type == V2_CLOSE_CHANNEL;
         }
@@ -215,7 +215,7 @@ UNIT_TEST(miner_with_only_invalid_shares_loses_its_channel)
 
 static unsigned solo_percent_of_share(struct scene *scene, struct rig_v2_channel *channel)
 {
-    for (const struct v2_message *message; (message = rig_v2_next(scene->v2)) != NULL;) {
+    for (const struct v2_message *message; (message = rig_v2_next(scene->v2)) != nullptr;) {
         rig_v2_apply(&scene->first, message);
         rig_v2_apply(&scene->second, message);
     }
@@ -245,7 +245,7 @@ UNIT_TEST(growing_coinbase_makes_only_extended_channels_mine_solo_until_it_shrin
 
 static void apply_all(struct scene *scene)
 {
-    for (const struct v2_message *message; (message = rig_v2_next(scene->v2)) != NULL;) {
+    for (const struct v2_message *message; (message = rig_v2_next(scene->v2)) != nullptr;) {
         if (message->type == V2_SUBMIT_SUCCESS)
             continue;
         rig_v2_apply(&scene->first, message);
@@ -405,7 +405,7 @@ UNIT_TEST(jobs_of_all_channels_go_out_in_parts)
     rig_work(rig, 0x22, true);
     while (rig_tap(rig, scene.v2->session)->size > 0) {
         rig_assert_open(rig, scene.v2->session);
-        while (rig_v2_next(scene.v2) != NULL)
+        while (rig_v2_next(scene.v2) != nullptr)
             jobs++;
         drain_queue(rig, scene.v2->session);
     }
@@ -433,7 +433,7 @@ UNIT_TEST(slow_proxy_receives_only_the_newest_jobs)
     assert_true(stratum_next_deadline(rig->stratum).ms != MONO_NEVER.ms);
     const struct v2_message *message;
     size_t newest = 0, others = 0;
-    while ((message = rig_v2_next(scene.v2)) != NULL) {
+    while ((message = rig_v2_next(scene.v2)) != nullptr) {
         if (message->type != V2_SET_NEW_PREV_HASH)
             continue;
         newest += message->set_new_prev_hash.prev_hash.bytes[0] == 0x34;
@@ -505,13 +505,13 @@ UNIT_TEST(closed_channel_keeps_its_share_and_its_place)
 
 static void disconnect_last(struct rig *rig)
 {
-    rig->on_share = NULL;
+    rig->on_share = nullptr;
     stratum_disconnect(rig->stratum, last_channel(rig), rig->now);
 }
 
 static void replace_work(struct rig *rig)
 {
-    rig->on_share = NULL;
+    rig->on_share = nullptr;
     rig_work(rig, 0x33, true);
     disconnect_last(rig);
 }

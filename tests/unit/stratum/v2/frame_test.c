@@ -63,8 +63,8 @@ UNIT_TEST(payloads_of_any_size_are_sealed_as_by_libsodium)
         struct buffer out = buffer_init_fixed(sealed, sizeof sealed);
         v2_frame_cipher_init(&cipher, key);
         assert_true(v2_frame_seal(&cipher, &frame, &out));
-        crypto_aead_chacha20poly1305_ietf_encrypt(expected, NULL, payload, size, NULL, 0, NULL,
-                                                  nonce, key);
+        crypto_aead_chacha20poly1305_ietf_encrypt(expected, nullptr, payload, size, nullptr, 0,
+                                                  nullptr, nonce, key);
         assert_int_equal(out.size, 22 + size + V2_NOISE_MAC_SIZE);
         assert_memory_equal(sealed + 22, expected, size + V2_NOISE_MAC_SIZE);
     }

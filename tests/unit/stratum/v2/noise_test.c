@@ -194,7 +194,7 @@ UNIT_TEST(certificate_is_checked)
                      V2_CERTIFICATE_WRONG_SIGNATURE);
     assert_int_equal(v2_certificate_check(certificate, &key, &key, seconds(SIGNED_AT)),
                      V2_CERTIFICATE_WRONG_SIGNATURE);
-    assert_int_equal(v2_certificate_check(certificate, &authority, NULL, seconds(SIGNED_AT)),
+    assert_int_equal(v2_certificate_check(certificate, &authority, nullptr, seconds(SIGNED_AT)),
                      V2_CERTIFICATE_OK);
     certificate->version = 1;
     assert_int_equal(v2_certificate_check(certificate, &key, &authority, seconds(SIGNED_AT)),

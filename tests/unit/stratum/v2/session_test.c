@@ -47,7 +47,7 @@ static void mine_a_grain(uint8_t pool_version, enum v2_message_type type, size_t
     struct rig *rig = rig_new("regtest");
     memset(own_prefix, 'p', own_size);
     own_prefix[RIG_SCRIPT_SIG_AT] = 20;
-    rig->own_prefix = own_size > 0 ? own_prefix : NULL;
+    rig->own_prefix = own_size > 0 ? own_prefix : nullptr;
     rig->config.difficulty_fixed = NUMBER;
     rig->config.pool_version = pool_version;
     rig_start(rig);
@@ -110,7 +110,7 @@ UNIT_TEST(difficulty_changes_before_the_job_for_it)
     for (int i = 0; i < 20; i++) {
         struct v2_message share = rig_v2_mine(&channel, 1e-6);
         rig_v2_send(v2, &share);
-        while ((message = rig_v2_next(v2)) != NULL) {
+        while ((message = rig_v2_next(v2)) != nullptr) {
             rejected += message->type == V2_SUBMIT_ERROR;
             if (message->type == V2_SET_TARGET) {
                 assert_true(u256_compare(&message->set_target.maximum_target, &channel.target) < 0);
@@ -426,7 +426,7 @@ UNIT_TEST(incomplete_frame_ends_after_thirty_seconds)
     struct rig_v2 *v2 = rig_v2_open(rig, "test", 0);
     struct rig_v2_channel channel = rig_v2_channel(v2, STANDARD, RIG_ADDRESS);
     rig_run_ms(rig, 60000);
-    while (rig_v2_next(v2) != NULL)
+    while (rig_v2_next(v2) != nullptr)
         continue;
     struct v2_message share = rig_v2_mine(&channel, NUMBER);
     rig_v2_send(v2, &share);

@@ -54,10 +54,10 @@ static enum options_result parse(struct filled *filled, struct error *error, con
     static char copies[4][64];
     memset(copies, 0, sizeof copies);
     memcpy(copies[0], "tool", sizeof "tool");
-    char *argv[] = {copies[0], copies[1], copies[2], copies[3], NULL};
+    char *argv[] = {copies[0], copies[1], copies[2], copies[3], nullptr};
     const char *given[] = {a, b, c};
     int argc = 1;
-    for (int i = 0; i < 3 && given[i] != NULL; i++)
+    for (int i = 0; i < 3 && given[i] != nullptr; i++)
         strncpy(copies[argc++], given[i], sizeof copies[0] - 1);
     *filled = (struct filled){};
     error_clear(error);
@@ -68,7 +68,7 @@ UNIT_TEST(defaults_are_filled_in)
 {
     struct filled filled;
     struct error error;
-    assert_int_equal(parse(&filled, &error, NULL, NULL, NULL), OPTIONS_OK);
+    assert_int_equal(parse(&filled, &error, nullptr, nullptr, nullptr), OPTIONS_OK);
     assert_false(filled.loud);
     assert_null(filled.name);
     assert_int_equal(filled.rate, 1500);
@@ -91,33 +91,33 @@ UNIT_TEST(counts_take_suffixes_and_fractions_of_them)
     struct filled filled;
     struct error error;
     for (size_t i = 0; i < sizeof good / sizeof good[0]; i++) {
-        assert_int_equal(parse(&filled, &error, "--rate", good[i].text, NULL), OPTIONS_OK);
+        assert_int_equal(parse(&filled, &error, "--rate", good[i].text, nullptr), OPTIONS_OK);
         assert_int_equal(filled.rate, good[i].value);
     }
     for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++)
-        assert_int_equal(parse(&filled, &error, "--rate", bad[i], NULL), OPTIONS_BAD);
+        assert_int_equal(parse(&filled, &error, "--rate", bad[i], nullptr), OPTIONS_BAD);
 }
 
 UNIT_TEST(errors_name_option_value_and_what_would_be_right)
 {
     struct filled filled;
     struct error error;
-    parse(&filled, &error, "--rate", "fast", NULL);
+    parse(&filled, &error, "--rate", "fast", nullptr);
     assert_string_equal(error.text,
                         "--rate fast: must be a number from 1 to 5000000000, suffixes k, M, "
                         "G, T allowed");
-    parse(&filled, &error, "--colour=blue", NULL, NULL);
+    parse(&filled, &error, "--colour=blue", nullptr, nullptr);
     assert_string_equal(error.text, "--colour blue: must be one of red|green");
-    parse(&filled, &error, "--share", "1.5", NULL);
+    parse(&filled, &error, "--share", "1.5", nullptr);
     assert_string_equal(error.text, "--share 1.5: must be a number from 0 to 1");
-    parse(&filled, &error, "--loud=yes", NULL, NULL);
+    parse(&filled, &error, "--loud=yes", nullptr, nullptr);
     assert_string_equal(error.text, "--loud=yes: takes no value, use --loud alone");
-    parse(&filled, &error, "--name", NULL, NULL);
+    parse(&filled, &error, "--name", nullptr, nullptr);
     assert_string_equal(error.text, "--name: value missing, use --name TEXT; `tool --help` "
                                     "lists all options");
-    parse(&filled, &error, "--nme", "x", NULL);
+    parse(&filled, &error, "--nme", "x", nullptr);
     assert_string_equal(error.text, "--nme: unknown option; `tool --help` lists all options");
-    parse(&filled, &error, "file", NULL, NULL);
+    parse(&filled, &error, "file", nullptr, nullptr);
     assert_string_equal(error.text,
                         "file: not an option, use --name value; `tool --help` lists all "
                         "options");
@@ -127,9 +127,9 @@ UNIT_TEST(choice_must_be_a_whole_word)
 {
     struct filled filled;
     struct error error;
-    assert_int_equal(parse(&filled, &error, "--colour", "re", NULL), OPTIONS_BAD);
-    assert_int_equal(parse(&filled, &error, "--colour", "red|green", NULL), OPTIONS_BAD);
-    assert_int_equal(parse(&filled, &error, "--colour", "green", NULL), OPTIONS_OK);
+    assert_int_equal(parse(&filled, &error, "--colour", "re", nullptr), OPTIONS_BAD);
+    assert_int_equal(parse(&filled, &error, "--colour", "red|green", nullptr), OPTIONS_BAD);
+    assert_int_equal(parse(&filled, &error, "--colour", "green", nullptr), OPTIONS_OK);
     assert_string_equal(filled.colour, "green");
 }
 

@@ -9,8 +9,8 @@ static struct json_value submit(struct rpc_fixture *f, const struct buffer *bloc
 {
     struct buffer params = buffer_init(8u << 20);
     struct json_writer writer = json_writer_init(&params);
-    json_begin_array(&writer, NULL);
-    json_write_hex(&writer, NULL, block->data, block->size);
+    json_begin_array(&writer, nullptr);
+    json_write_hex(&writer, nullptr, block->data, block->size);
     json_end_array(&writer);
     write_u8(&params, 0);
     test_log_reset(&f->warnings);
@@ -45,7 +45,7 @@ static void expect_refused(struct rpc_fixture *f, const struct aux_spec *spec, c
     struct aux_spec right;
     aux_make(spec, &block);
     rpc_assert_text(submit(f, &block), answer);
-    if (strstr(f->warnings.last, reason) == NULL)
+    if (strstr(f->warnings.last, reason) == nullptr)
         fail_msg("\"%s\" is not in: %s", reason, f->warnings.last);
     buffer_clear(&block);
     aux_spec_init(&right, f->daemon->chain);

@@ -56,7 +56,7 @@ UNIT_TEST(empty_commitment_is_of_two_zero_hashes)
     // Every template without transactions in the field has this commitment.
     char hex[65];
     struct hash256 commitment;
-    block_witness_commitment(NULL, 0, &commitment);
+    block_witness_commitment(nullptr, 0, &commitment);
     hash_to_hex(&commitment, hex);
     assert_string_equal(hex, "e2f61c3f71d1defd3fa999dfa36953755c690689799962b48bebd836974e8cf9");
 }

@@ -171,7 +171,7 @@ static int64_t blocks_to_replace(struct rpc_fixture *f, int64_t depth)
                  (int)(entry->height - height + depth), depth > 1 ? "parked" : "valid-headers");
         rpc_result(f, "getchaintips", "[]");
         write_u8(&f->reply.body, 0);
-        assert_int_equal(strstr((const char *)f->reply.body.data, wanted) != NULL,
+        assert_int_equal(strstr((const char *)f->reply.body.data, wanted) != nullptr,
                          !entry->is_active);
     } while (!entry->is_active);
     return entry->height - height + depth;

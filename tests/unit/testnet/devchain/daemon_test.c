@@ -50,7 +50,7 @@ static void set_up(struct fixture *f, bool is_on_disk)
 static void tear_down(struct fixture *f)
 {
     daemon_free(f->daemon);
-    if (f->options.directory != NULL)
+    if (f->options.directory != nullptr)
         test_folder_remove(&f->directory);
     log_free(f->env.log);
     test_chain_close(&f->test);

@@ -162,10 +162,10 @@ UNIT_TEST(reorganisation_brings_transactions_back_in_order)
     const struct block_entry *a1 = mine(&f, genesis, tx, 2);
     mine(&f, a1, tx + 2, 1);
     assert_int_equal(offer(&f, &tx[3]), VERDICT_OK);
-    const struct block_entry *b1 = mine(&f, genesis, NULL, 0);
-    const struct block_entry *b2 = mine(&f, b1, NULL, 0);
+    const struct block_entry *b1 = mine(&f, genesis, nullptr, 0);
+    const struct block_entry *b2 = mine(&f, b1, nullptr, 0);
     assert_int_equal(mempool_count(f.mempool), 1);
-    mine(&f, b2, NULL, 0);
+    mine(&f, b2, nullptr, 0);
     assert_int_equal(mempool_count(f.mempool), 4);
     for (size_t i = 0; i < 4; i++) {
         struct hash256 txid = tx_spec_txid(&tx[i]);

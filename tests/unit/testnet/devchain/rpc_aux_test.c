@@ -52,8 +52,8 @@ UNIT_TEST(witness_transaction_is_refused)
     tx_write(&tx, &bytes);
     struct buffer params = buffer_init(3000);
     struct json_writer writer = json_writer_init(&params);
-    json_begin_array(&writer, NULL);
-    json_write_hex(&writer, NULL, bytes.data, bytes.size);
+    json_begin_array(&writer, nullptr);
+    json_write_hex(&writer, nullptr, bytes.data, bytes.size);
     json_end_array(&writer);
     write_u8(&params, 0);
     assert_int_equal(rpc_error(&f, "sendrawtransaction", (const char *)params.data), -26);

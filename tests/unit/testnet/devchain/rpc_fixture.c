@@ -64,7 +64,7 @@ enum rpc_outcome rpc_send(struct rpc_fixture *f, const char *text)
 {
     struct rpc_request request = {text, strlen(text), f->arrived};
     json_free(f->json);
-    f->json = NULL;
+    f->json = nullptr;
     enum rpc_outcome outcome = rpc_handle(f->daemon, &request, f->now, &f->reply);
     if (outcome == RPC_ANSWER && f->reply.body.size > 0)
         f->json = json_parse((const char *)f->reply.body.data, f->reply.body.size, 1000000);

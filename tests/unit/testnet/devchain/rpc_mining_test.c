@@ -16,7 +16,7 @@ static const struct coinbase_needs needs = {.weight = 4000, .sigops = 400};
 UNIT_TEST(template_is_what_the_node_reads)
 {
     struct rpc_fixture f;
-    const char *field = NULL;
+    const char *field = nullptr;
     struct block_template *read;
     rpc_set_up(&f);
     for (int i = 0; i < 3; i++) {
@@ -92,7 +92,7 @@ UNIT_TEST(depends_names_parents_by_their_place)
 UNIT_TEST(block_of_the_pools_coinbase_is_taken)
 {
     struct rpc_fixture f;
-    const char *field = NULL;
+    const char *field = nullptr;
     struct block_template *read;
     rpc_set_up(&f);
     assert_int_equal(block_template_parse(chain_params(f.daemon->chain),
@@ -130,8 +130,8 @@ UNIT_TEST(block_of_the_pools_coinbase_is_taken)
     assert_true(block_template_write_block(read, bytes, coinbase.data, coinbase.size, &block));
     struct buffer params = buffer_init(1 << 22);
     struct json_writer writer = json_writer_init(&params);
-    json_begin_array(&writer, NULL);
-    json_write_hex(&writer, NULL, block.data, block.size);
+    json_begin_array(&writer, nullptr);
+    json_write_hex(&writer, nullptr, block.data, block.size);
     json_end_array(&writer);
     write_u8(&params, 0);
     assert_true(json_is_null(rpc_result(&f, "submitblock", (const char *)params.data)));

@@ -21,7 +21,7 @@ UNIT_TEST(parents_come_first_and_fees_add_up)
         fees += template.txs[i]->fee;
         while (tx_inputs_next(&walk, &input)) {
             const struct pool_tx *parent = mempool_find(f.mempool, &input.txid);
-            if (parent == NULL)
+            if (parent == nullptr)
                 continue;
             depending++;
             bool is_before = false;

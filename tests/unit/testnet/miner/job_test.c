@@ -109,10 +109,10 @@ UNIT_TEST(wrong_jobs_are_refused_by_the_name_of_the_field)
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         char text[400];
         struct device_job job;
-        const char *what = NULL;
+        const char *what = nullptr;
         // P stands for a good previous hash.
         const char *mark = strstr(cases[i].text, "\"P\"");
-        if (mark == NULL)
+        if (mark == nullptr)
             snprintf(text, sizeof text, "%s", cases[i].text);
         else
             snprintf(text, sizeof text, "%.*s\"%064d\"%s", (int)(mark - cases[i].text),

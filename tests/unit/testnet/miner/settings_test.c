@@ -11,10 +11,10 @@ static enum options_result read_line(char *line, struct miner_settings *settings
     char *argv[32];
     int argc = 0;
     error_clear(error);
-    for (char *at = line; at != NULL && argc < 32; argc++) {
+    for (char *at = line; at != nullptr && argc < 32; argc++) {
         argv[argc] = at;
         at = strchr(at, ' ');
-        if (at != NULL)
+        if (at != nullptr)
             *at++ = '\0';
     }
     return settings_read(argc, argv, settings, error);
@@ -84,7 +84,7 @@ UNIT_TEST(errors_say_what_would_be_right)
         struct miner_settings settings;
         snprintf(line, sizeof line, "%s", cases[i].line);
         assert_int_equal(read_line(line, &settings, &error), OPTIONS_BAD);
-        if (strstr(error.text, cases[i].error) == NULL)
+        if (strstr(error.text, cases[i].error) == nullptr)
             fail_msg("%s: %s", cases[i].line, error.text);
     }
 }

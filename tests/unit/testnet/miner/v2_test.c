@@ -371,7 +371,7 @@ UNIT_TEST(channels_share_a_connection_and_the_jobs_of_their_group)
                              .new_extended_job = {.channel_id = 5,
                                                   .job_id = 1,
                                                   .version = 0x20000000,
-                                                  .merkle_path = {NULL, 0},
+                                                  .merkle_path = {nullptr, 0},
                                                   .coinbase_tx_prefix = {"\1\0\0", 3},
                                                   .coinbase_tx_suffix = {"\7\x2f", 2}}};
     assert_true(pool_sends(&f, &job));

@@ -17,7 +17,7 @@ static struct client *begin_as_ada(struct scene *scene)
     shoal_run(scene->node, "account add ada --role admin <" PASSWORD); // while no node runs
     scene_start(scene);
     struct client *ada = client_new(scene->node, "ada");
-    assert_int_equal(client_sign_in(ada, "ada", PASSWORD, NULL).status, 200);
+    assert_int_equal(client_sign_in(ada, "ada", PASSWORD, nullptr).status, 200);
     return ada;
 }
 
@@ -68,18 +68,18 @@ WORLD_TEST(session_has_a_strict_cookie_needs_its_csrf_text_and_ends_with_its_str
     assert_string_equal(session.reply.cache_control, "no-store");
     assert_false(session.reply.has_etag);
 
-    client_set_field(ada, HTTP_CSRF, NULL);
-    assert_int_equal(client_post(ada, "drain", NULL).status, 401);
+    client_set_field(ada, HTTP_CSRF, nullptr);
+    assert_int_equal(client_post(ada, "drain", nullptr).status, 401);
     client_set_field(ada, HTTP_CSRF, "00000000000000000000000000000000");
-    assert_int_equal(client_post(ada, "drain", NULL).status, 401);
+    assert_int_equal(client_post(ada, "drain", nullptr).status, 401);
     client_set_field(ada, HTTP_CSRF, text_at(session.json, "csrf"));
     client_set_field(ada, HTTP_CONTENT_TYPE, "text/plain"); // as a form sends it
     assert_int_equal(client_post(ada, "log-level", "{'level':'debug'}").status, 415);
-    client_set_field(ada, HTTP_CONTENT_TYPE, NULL);
+    client_set_field(ada, HTTP_CONTENT_TYPE, nullptr);
     assert_true(rig_is_connected(scene.rig));
 
     struct stream *stream = client_stream(ada, "events");
-    struct answer ended = client_send(ada, HTTP_DELETE, "session", NULL);
+    struct answer ended = client_send(ada, HTTP_DELETE, "session", nullptr);
     assert_contains(ended.reply.set_cookie, "=; Path=/; HttpOnly; SameSite=Strict; Max-Age=0");
     assert_null(strstr(ended.reply.set_cookie, "Secure"));
     world_until(world, !stream_is_open(stream), 5 * SECOND);
@@ -89,13 +89,13 @@ WORLD_TEST(session_has_a_strict_cookie_needs_its_csrf_text_and_ends_with_its_str
     // Behind a proxy that has TLS
     client_set_field(visitor, HTTP_ORIGIN,
                      world_text(world, "https://%s:8080", host_ip(shoal_host(scene.node))));
-    assert_contains(client_sign_in(visitor, "ada", PASSWORD, NULL).reply.set_cookie,
+    assert_contains(client_sign_in(visitor, "ada", PASSWORD, nullptr).reply.set_cookie,
                     "; Path=/; HttpOnly; SameSite=Strict; Max-Age=43200; Secure");
     client_set_field(visitor, HTTP_BASE, "/shoal/");
-    assert_contains(client_send(visitor, HTTP_DELETE, "session", NULL).reply.set_cookie,
+    assert_contains(client_send(visitor, HTTP_DELETE, "session", nullptr).reply.set_cookie,
                     "; Path=/shoal/; ");
     client_set_field(visitor, HTTP_BASE, "/;Domain=lan");
-    assert_contains(client_send(visitor, HTTP_DELETE, "session", NULL).reply.set_cookie,
+    assert_contains(client_send(visitor, HTTP_DELETE, "session", nullptr).reply.set_cookie,
                     "; Path=/; ");
     assert_file_is_private_and_lacks(scene.node, "accounts.json", PASSWORD);
     assert_file_is_private_and_lacks(scene.node, "audit.log", PASSWORD);
@@ -105,15 +105,16 @@ WORLD_TEST(ten_wrong_passwords_lock_the_address_for_a_minute_and_no_other)
 {
     struct scene scene = scene_prepare(world);
     struct client *ada = begin_as_ada(&scene), *guesser = client_new(scene.node, "guesser");
-    const char *wrong = client_sign_in(guesser, "ada", "a wrong guess", NULL).text;
+    const char *wrong = client_sign_in(guesser, "ada", "a wrong guess", nullptr).text;
     assert_contains(wrong, "\"status\":401");
     for (int i = 1; i < 10; i++)
-        assert_string_equal(client_sign_in(guesser, "nobody", "a wrong guess", NULL).text, wrong);
-    struct answer locked = client_sign_in(guesser, "ada", PASSWORD, NULL);
+        assert_string_equal(client_sign_in(guesser, "nobody", "a wrong guess", nullptr).text,
+                            wrong);
+    struct answer locked = client_sign_in(guesser, "ada", PASSWORD, nullptr);
     assert_int_equal(locked.status, 429);
     assert_in_range(locked.reply.retry_after_s, 50, 60);
-    assert_int_equal(client_sign_in(client_new(scene.node, "other"), "ada", PASSWORD, NULL).status,
-                     200);
+    assert_int_equal(
+        client_sign_in(client_new(scene.node, "other"), "ada", PASSWORD, nullptr).status, 200);
     assert_contains(client_get(ada, "audit").text, "refused; locked");
 }
 
@@ -135,10 +136,10 @@ WORLD_TEST(second_factor_is_confirmed_asked_for_and_removed)
     assert_int_equal(client_post(ada, path, "{'code':'000000'}").status, 400);
     const char *confirmation = world_text(world, "{'code':'%s'}", code_in(world, secret, 0));
     assert_int_equal(client_post(ada, path, confirmation).status, 200);
-    assert_int_equal(client_sign_in(again, "ada", PASSWORD, NULL).status, 401);
+    assert_int_equal(client_sign_in(again, "ada", PASSWORD, nullptr).status, 401);
     assert_int_equal(client_sign_in(again, "ada", PASSWORD, code_in(world, secret, 1)).status, 200);
-    assert_int_equal(client_send(again, HTTP_DELETE, path, NULL).status, 200);
-    assert_int_equal(client_sign_in(again, "ada", PASSWORD, NULL).status, 200);
+    assert_int_equal(client_send(again, HTTP_DELETE, path, nullptr).status, 200);
+    assert_int_equal(client_sign_in(again, "ada", PASSWORD, nullptr).status, 200);
 }
 
 // A directory in the place of a file makes its writes fail.
@@ -160,11 +161,11 @@ WORLD_TEST(without_a_writable_disk_only_an_admin_signs_in_and_only_a_backup_is_d
     block_file(scene.node, "audit.log");
     block_file(scene.node, "accounts.json.new");
     const char *code = code_in(world, secret, 1);
-    assert_int_equal(client_sign_in(again, "tom", PASSWORD, NULL).status, 503);
+    assert_int_equal(client_sign_in(again, "tom", PASSWORD, nullptr).status, 503);
     assert_int_equal(client_sign_in(again, "ada", PASSWORD, code).status, 200);
     assert_int_equal(client_get(again, "backup.tar").status, 200);
     assert_int_equal(shoal_logged(scene.node, "allowed, but not saved"), 2);
-    assert_int_equal(client_post(again, "drain", NULL).status, 503);
+    assert_int_equal(client_post(again, "drain", nullptr).status, 503);
     assert_int_equal(client_sign_in(again, "ada", PASSWORD, code).status, 401);
 }
 
@@ -182,17 +183,17 @@ WORLD_TEST(account_is_added_changes_its_own_password_and_is_removed_with_its_ses
     assert_int_equal(client_post(ada, "accounts", account).status, 409);
     assert_int_equal(count_at(client_read(ada, "accounts"), "accounts"), 2);
 
-    assert_int_equal(client_sign_in(tom, "tom", PASSWORD, NULL).status, 200);
+    assert_int_equal(client_sign_in(tom, "tom", PASSWORD, nullptr).status, 200);
     assert_int_equal(client_get(tom, "accounts").status, 403);
     const char *wrong = "{'old':'not the old one','password':'another password'}";
     const char *right = "{'old':'" PASSWORD "','password':'another password'}";
     assert_int_equal(client_send(tom, HTTP_PUT, "accounts/ada/password", right).status, 403);
     assert_int_equal(client_send(tom, HTTP_PUT, "accounts/tom/password", wrong).status, 403);
     assert_int_equal(client_send(tom, HTTP_PUT, "accounts/tom/password", right).status, 200);
-    assert_int_equal(client_sign_in(tom, "tom", "another password", NULL).status, 200);
-    assert_int_equal(client_send(ada, HTTP_DELETE, "accounts/tom", NULL).status, 200);
+    assert_int_equal(client_sign_in(tom, "tom", "another password", nullptr).status, 200);
+    assert_int_equal(client_send(ada, HTTP_DELETE, "accounts/tom", nullptr).status, 200);
     assert_string_equal(role_of(tom), "public");
-    assert_int_equal(client_send(ada, HTTP_DELETE, "accounts/ada", NULL).status, 409);
+    assert_int_equal(client_send(ada, HTTP_DELETE, "accounts/ada", nullptr).status, 409);
 }
 
 WORLD_TEST(token_has_its_role_until_it_expires_or_is_revoked)
@@ -206,7 +207,7 @@ WORLD_TEST(token_has_its_role_until_it_expires_or_is_revoked)
     client_set_token(viewer, text_at(made, "token"));
     client_set_token(brief, text_at(client_post(ada, "tokens", wish).json, "token"));
     assert_string_equal(role_of(viewer), "viewer");
-    assert_int_equal(client_post(viewer, "drain", NULL).status, 403);
+    assert_int_equal(client_post(viewer, "drain", nullptr).status, 403);
     assert_int_equal(client_post(brief, "tokens", wish).status, 403);
     assert_int_equal(count_at(client_read(ada, "tokens"), "tokens"), 2);
     assert_null(strstr(client_get(ada, "tokens").text, secret));
@@ -216,7 +217,7 @@ WORLD_TEST(token_has_its_role_until_it_expires_or_is_revoked)
 
     struct stream *stream = client_stream(viewer, "events");
     const char *path = world_text(world, "tokens/%s", text_at(made, "id"));
-    assert_int_equal(client_send(ada, HTTP_DELETE, path, NULL).status, 200);
+    assert_int_equal(client_send(ada, HTTP_DELETE, path, nullptr).status, 200);
     world_until(world, !stream_is_open(stream), 5 * SECOND);
     for (int i = 0; i < 10; i++)
         assert_int_equal(client_get(viewer, "status").status, 401);
@@ -278,7 +279,7 @@ WORLD_TEST(viewer_lists_only_its_own_tokens)
     assert_int_equal(client_get(viewer, "tokens").status, 403);
     struct client *bob = client_new(scene.node, "bob");
     shoal_run(scene.node, "account add bob --role viewer <" PASSWORD);
-    assert_int_equal(client_sign_in(bob, "bob", PASSWORD, NULL).status, 200);
+    assert_int_equal(client_sign_in(bob, "bob", PASSWORD, nullptr).status, 200);
     assert_int_equal(client_post(bob, "tokens", wish).status, 200);
     assert_int_equal(count_at(client_read(bob, "tokens"), "tokens"), 1);
     assert_string_equal(text_at(client_read(bob, "tokens"), "tokens.0.owner"), "bob");
@@ -325,7 +326,7 @@ WORLD_TEST(documents_of_settings_are_read_again_only_after_a_change)
     struct client *ada = begin_as_ada(&scene), *bob = client_new(scene.node, "bob");
     struct client *program = client_new(scene.node, "program");
     shoal_run(scene.node, "account add bob --role viewer <" PASSWORD);
-    assert_int_equal(client_sign_in(bob, "bob", PASSWORD, NULL).status, 200);
+    assert_int_equal(client_sign_in(bob, "bob", PASSWORD, nullptr).status, 200);
     struct answer of_bob = client_get(bob, "tokens");
     for (size_t i = 0; i < sizeof(paths) / sizeof(*paths); i++) {
         struct answer read = client_get(ada, paths[i]);

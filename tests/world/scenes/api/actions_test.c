@@ -21,9 +21,9 @@ WORLD_TEST(reload_applies_what_it_can_names_the_rest_and_refuses_a_bad_file)
 {
     struct scene scene = scene_begin(world);
     struct client *client = client_with_role(scene.node, "admin");
-    assert_int_equal(count_at(client_post(client, "config/reload", NULL).json, "changed"), 0);
+    assert_int_equal(count_at(client_post(client, "config/reload", nullptr).json, "changed"), 0);
     shoal_configure(scene.node, "peer-inbound = 9\nstratum-shares-per-minute = 33");
-    struct answer reloaded = client_post(client, "config/reload", NULL);
+    struct answer reloaded = client_post(client, "config/reload", nullptr);
     assert_int_equal(count_at(reloaded.json, "changed"), 2);
     assert_contains(reloaded.text, "\"peer-inbound\",\"needs_restart\":true");
     assert_contains(reloaded.text, "\"stratum-shares-per-minute\",\"needs_restart\":false");
@@ -32,7 +32,7 @@ WORLD_TEST(reload_applies_what_it_can_names_the_rest_and_refuses_a_bad_file)
                     "\"stratum-shares-per-minute\",\"value\":\"33\"");
 
     shoal_configure(scene.node, "nonsense = 1");
-    struct answer refused = client_post(client, "config/reload", NULL);
+    struct answer refused = client_post(client, "config/reload", nullptr);
     assert_int_equal(refused.status, 409);
     assert_contains(text_at(refused.json, "detail"), "nonsense");
     assert_contains(text_at(last_entry(scene.node), "result"), "refused");
@@ -60,9 +60,9 @@ WORLD_TEST(miner_is_disconnected_by_its_session_and_may_return)
     struct scene scene = scene_begin(world);
     struct client *client = client_with_role(scene.node, "operator");
     long long session = integer_at(client_read(client, "miners"), "miners.0.session");
-    assert_int_equal(client_post(client, "miners/999999999/disconnect", NULL).status, 404);
+    assert_int_equal(client_post(client, "miners/999999999/disconnect", nullptr).status, 404);
     const char *path = world_text(world, "miners/%lld/disconnect", session);
-    assert_int_equal(client_post(client, path, NULL).status, 200);
+    assert_int_equal(client_post(client, path, nullptr).status, 200);
     assert_audited(scene.node, "miners/disconnect", world_text(world, "session=%lld", session));
     world_until(world, !rig_is_connected(scene.rig), SECOND);
     assert_true(rig_connect(scene.rig));
@@ -72,7 +72,7 @@ WORLD_TEST(drained_node_sends_miners_away_and_is_not_ready_until_it_is_undrained
 {
     struct scene scene = scene_begin(world);
     struct client *client = client_with_role(scene.node, "operator");
-    assert_int_equal(integer_at(client_post(client, "drain", NULL).json, "miners_sent_away"), 1);
+    assert_int_equal(integer_at(client_post(client, "drain", nullptr).json, "miners_sent_away"), 1);
     assert_audited(scene.node, "drain", "");
     world_until(world, !rig_is_connected(scene.rig), 10 * SECOND);
     assert_false(rig_connect(scene.rig));
@@ -84,7 +84,7 @@ WORLD_TEST(drained_node_sends_miners_away_and_is_not_ready_until_it_is_undrained
     assert_true(truth_at(status, "stratum.is_drained"));
     assert_string_equal(text_at(status, "banner.level"), "warning");
     assert_contains(text_at(status, "banner.text"), "rained");
-    assert_int_equal(client_post(client, "drain", NULL).status, 409);
+    assert_int_equal(client_post(client, "drain", nullptr).status, 409);
 
     shoal_run(scene.node, "undrain");
     assert_audited(scene.node, "undrain", "");

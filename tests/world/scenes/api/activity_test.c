@@ -27,7 +27,7 @@ WORLD_TEST(hashrate_has_steps_within_the_first_minute)
 WORLD_TEST(activity_is_that_of_the_node_or_of_one_address_and_lists_problems_first)
 {
     struct scene scene = scene_begin(world);
-    struct rig *rig = NULL;
+    struct rig *rig = nullptr;
     for (int i = 0; i < 11; i++) {
         rig = rig_start(scene.node, world_text(world, "ben.rig%d", i));
         rig_submit(rig, SHARE_PLAIN);

@@ -55,7 +55,7 @@ WORLD_TEST(every_form_of_a_cashaddr_is_the_same_payee)
         "%20%22" CASH "%3Flabel=a%2520long%2520name%2520of%2520a%2520miner%26amount=0.1%22"};
     struct scene scene = scene_prepare_cash(world);
     scene_start(&scene);
-    struct rig *rig = rig_with(&scene, TOKEN, NULL);
+    struct rig *rig = rig_with(&scene, TOKEN, nullptr);
     assert_true(rig_connect(rig));
     world_until(world, rig_has_job(rig), MINUTE);
     rig_submit(rig, SHARE_BLOCK);
@@ -86,7 +86,7 @@ WORLD_TEST(owner_with_a_cashaddr_gets_its_notifications_and_refusals)
     struct scene scene = scene_prepare_cash(world);
     shoal_configure(scene.node, "notify = " CASH " http://hook/file");
     scene_start(&scene);
-    struct rig *rig = rig_with(&scene, BARE, NULL);
+    struct rig *rig = rig_with(&scene, BARE, nullptr);
     assert_true(rig_connect(rig));
     world_until(world, rig_has_job(rig), MINUTE);
     rig_submit(rig, SHARE_BLOCK);

@@ -31,9 +31,9 @@ WORLD_TEST(wrong_request_gets_a_problem_that_names_what_is_valid)
     };
     struct client *client = client_new(scene_begin(world).node, "visitor");
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
-        assert_problem(client_send(client, cases[i].method, cases[i].path, NULL), cases[i].status,
-                       cases[i].detail);
-    assert_string_equal(client_post(client, "links", NULL).reply.allow, "GET, HEAD");
+        assert_problem(client_send(client, cases[i].method, cases[i].path, nullptr),
+                       cases[i].status, cases[i].detail);
+    assert_string_equal(client_post(client, "links", nullptr).reply.allow, "GET, HEAD");
     assert_problem(client_send(client, HTTP_GET, "links", "{}"), 400, "body");
     client_set_field(client, HTTP_ACCEPT, "text/html");
     assert_problem(client_get(client, "events"), 406, "event-stream");
@@ -117,7 +117,7 @@ WORLD_TEST(reader_gets_the_chosen_kinds_and_what_it_missed_once)
     rig_submit(rig, SHARE_PLAIN);
     rig_disconnect(rig);
     world_advance(world, 5 * SECOND);
-    struct json_value events = stream_events(stream, NULL);
+    struct json_value events = stream_events(stream, nullptr);
     assert_int_equal(json_size(events), 2);
     assert_string_equal(text_at(events, "0.event"), "miner_up");
     assert_string_equal(text_at(events, "1.worker"), "new");
@@ -130,17 +130,17 @@ WORLD_TEST(reader_gets_the_chosen_kinds_and_what_it_missed_once)
     client_set_field(client, HTTP_LAST_EVENT_ID, "17");
     struct stream *too_late = client_stream(client, path);
     world_advance(world, SECOND);
-    assert_int_equal(json_size(stream_events(by_field, NULL)), 1);
-    assert_string_equal(text_at(stream_events(by_field, NULL), "0.event"), "miner_down");
+    assert_int_equal(json_size(stream_events(by_field, nullptr)), 1);
+    assert_string_equal(text_at(stream_events(by_field, nullptr), "0.event"), "miner_down");
     assert_string_equal(stream_text(by_query), stream_text(by_field));
-    assert_string_equal(text_at(stream_events(too_late, NULL), "0.event"), "missed");
+    assert_string_equal(text_at(stream_events(too_late, nullptr), "0.event"), "missed");
 }
 
 // The id with which a browser would reconnect.
 static const char *last_id(struct world *world, struct stream *stream)
 {
-    const char *id = NULL;
-    for (const char *at = stream_text(stream); (at = strstr(at, "id: ")) != NULL; at++)
+    const char *id = nullptr;
+    for (const char *at = stream_text(stream); (at = strstr(at, "id: ")) != nullptr; at++)
         id = at + strlen("id: ");
     assert_non_null(id);
     return world_text(world, "%.*s", (int)strcspn(id, "\n"), id);
@@ -152,19 +152,19 @@ WORLD_TEST(reader_without_any_event_yet_learns_of_a_block_and_of_an_upgrade)
     struct client *client = client_new(scene.node, "visitor");
     struct stream *first = client_stream(client, "events?kinds=block");
     world_advance(world, SECOND);
-    assert_int_equal(json_size(stream_events(first, NULL)), 0);
+    assert_int_equal(json_size(stream_events(first, nullptr)), 0);
     client_set_field(client, HTTP_LAST_EVENT_ID, last_id(world, first));
     rig_submit(scene.rig, SHARE_BLOCK);
     struct stream *second = client_stream(client, "events?kinds=block");
     world_advance(world, SECOND);
-    assert_string_equal(text_at(stream_events(second, NULL), "0.id"),
+    assert_string_equal(text_at(stream_events(second, nullptr), "0.id"),
                         coin_daemon_tip(scene.daemon).id);
 
     client_set_field(client, HTTP_LAST_EVENT_ID, last_id(world, second));
     assert_true(shoal_upgrade(scene.node));
     struct stream *third = client_stream(client, "events?kinds=block");
     world_advance(world, SECOND);
-    assert_string_equal(text_at(stream_events(third, NULL), "0.cause"), "restart");
+    assert_string_equal(text_at(stream_events(third, nullptr), "0.cause"), "restart");
 }
 
 WORLD_TEST(first_reader_gets_the_status_events_from_before_it_came)
@@ -187,7 +187,7 @@ WORLD_TEST(reader_can_count_all_miners_that_leave_at_once)
     for (int i = 0; i < 25; i++)
         rig_disconnect(rigs[i]);
     world_advance(world, 3 * SECOND);
-    assert_int_equal(json_size(stream_events(stream, NULL)), 20 + 1);
+    assert_int_equal(json_size(stream_events(stream, nullptr)), 20 + 1);
     assert_string_equal(text_at(stream_events(stream, "skipped"), "0.kind"), "miner_down");
     assert_int_equal(integer_at(stream_events(stream, "skipped"), "0.count"), 5);
 }

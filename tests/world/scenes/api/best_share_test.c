@@ -141,7 +141,7 @@ WORLD_TEST(naming_one_worker_never_means_all)
     rig_disconnect(home.scene.rig);
     world_advance(world, SECOND);
     for (size_t i = 0; i < sizeof(suffixes) / sizeof(suffixes[0]); i++) {
-        bool is_small = strstr(suffixes[i], "small") != NULL;
+        bool is_small = strstr(suffixes[i], "small") != nullptr;
         struct rig *rig = is_small ? home.second : unnamed;
         const char *typed = world_text(world, "%s%s", address, suffixes[i]);
         assert_int_equal(count_listed(world, node, "workers", address), 3);
@@ -186,7 +186,7 @@ static void act(const struct home *home, struct client *admin, bool is_on_disk)
                                       {"miners/unban", stranger},
                                       {"peers/ban", stranger},
                                       {"peers/unban", stranger},
-                                      {"rejoin", NULL}};
+                                      {"rejoin", nullptr}};
     for (size_t i = 0; i < sizeof(actions) / sizeof(actions[0]); i++) {
         struct answer answer = client_post(admin, actions[i][0], actions[i][1]);
         assert_int_equal(answer.status, 200);

@@ -127,7 +127,7 @@ WORLD_TEST(address_shows_the_only_address_and_keeps_its_json)
     assert_contains(shoal_run(scene.node, "address"), "\npool's block ");
     assert_null(strstr(shoal_run(scene.node, "addresses"), "pool's block"));
     assert_document(world, shoal_run(scene.node, "address --json"), "addresses");
-    start_worker(scene.node, "ben.axe", NULL);
+    start_worker(scene.node, "ben.axe", nullptr);
     assert_contains(shoal_run(scene.node, "address"), "shoal address NAME");
 }
 
@@ -135,8 +135,8 @@ WORLD_TEST(queries_take_the_name_of_a_worker)
 {
     static const char *const commands[] = {"address", "payouts", "statement", "workers", "miners"};
     struct scene scene = scene_begin(world);
-    const char *ben = rig_address(start_worker(scene.node, "ben.Axe.1", NULL));
-    const char *eve = rig_address(start_worker(scene.node, "eve.axe.10", NULL));
+    const char *ben = rig_address(start_worker(scene.node, "ben.Axe.1", nullptr));
+    const char *eve = rig_address(start_worker(scene.node, "eve.axe.10", nullptr));
     const char *forms[] = {"Axe.1", "AXE.1", "“axe.1”", world_text(world, "%s.axe.1", ben), ben};
     for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
         for (size_t k = 0; k < sizeof(forms) / sizeof(forms[0]); k++) {
@@ -152,9 +152,9 @@ WORLD_TEST(queries_take_the_name_of_a_worker)
 WORLD_TEST(ambiguous_name_is_refused_with_the_choices)
 {
     struct scene scene = scene_begin(world);
-    struct rig *ben = start_worker(scene.node, "ben.axe", NULL);
-    struct rig *eve = start_worker(scene.node, "eve.axe", NULL);
-    struct rig *capital = start_worker(scene.node, "eve.Axe", NULL);
+    struct rig *ben = start_worker(scene.node, "ben.axe", nullptr);
+    struct rig *eve = start_worker(scene.node, "eve.axe", nullptr);
+    struct rig *capital = start_worker(scene.node, "eve.Axe", nullptr);
     assert_refused(shoal_try(scene.node, "disconnect axe"), rig_user(ben));
     assert_refused(shoal_try(scene.node, "payouts axe --csv"), rig_user(eve));
     assert_contains(shoal_run(scene.node, "workers axe"), "\nAxe ");
@@ -176,8 +176,8 @@ WORLD_TEST(disconnect_takes_a_number_only_as_a_session)
     struct scene scene = scene_begin(world);
     long long session = integer_at(shoal_ask(scene.node, "miners"), "miners.0.session");
     const char *number = world_text(world, "%lld", session);
-    struct rig *named = start_worker(scene.node, world_text(world, "ben.%s", number), NULL);
-    struct rig *padded = start_worker(scene.node, world_text(world, "ben.0%s", number), NULL);
+    struct rig *named = start_worker(scene.node, world_text(world, "ben.%s", number), nullptr);
+    struct rig *padded = start_worker(scene.node, world_text(world, "ben.0%s", number), nullptr);
     assert_contains(shoal_try(scene.node, "disconnect %s", number).error, "as a session number");
     world_until(world, !rig_is_connected(scene.rig), SECOND);
     assert_refused(shoal_try(scene.node, "disconnect %s", number),

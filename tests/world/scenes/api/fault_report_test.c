@@ -17,9 +17,9 @@
 static const char *report_of(struct shoal *node, const char *name)
 {
     const char *text = shoal_run(node, "report"), *folder = getenv("FAULT_REPORTS");
-    if (folder != NULL) {
+    if (folder != nullptr) {
         FILE *file = fopen(world_text(shoal_world(node), "%s/%s.txt", folder, name), "w");
-        assert_true(file != NULL && fputs(text, file) >= 0 && fclose(file) == 0);
+        assert_true(file != nullptr && fputs(text, file) >= 0 && fclose(file) == 0);
     }
     return text;
 }
@@ -32,8 +32,8 @@ static void assert_absent(const char *report, const char *value)
     sodium_bin2hex(hex, sizeof(hex), (const uint8_t *)value, size);
     sodium_bin2base64(base64, sizeof(base64), (const uint8_t *)value, size / 3 * 3,
                       sodium_base64_VARIANT_ORIGINAL);
-    if (strcasestr(report, value) != NULL || strcasestr(report, hex) != NULL ||
-        strstr(report, base64) != NULL) {
+    if (strcasestr(report, value) != nullptr || strcasestr(report, hex) != nullptr ||
+        strstr(report, base64) != nullptr) {
         fputs(report, stderr);
         fail_msg("the report has %s", value);
     }
@@ -125,7 +125,7 @@ WORLD_TEST_V1(each_setting_with_a_text_or_a_price_is_planted, "it has no miner")
     for (size_t i = 0; i < COUNT(planted) + COUNT(planted_later); i++)
         all = world_text(world, "%s\n%s", all,
                          i < COUNT(planted) ? planted[i] : planted_later[i - COUNT(planted)]);
-    for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
+    for (size_t i = 0; (row = config_row(i)) != nullptr; i++) {
         if (row->kind < CONFIG_SWITCH || row->is_price)
             assert_contains(all, world_text(world, "\n%s =", row->name));
     }
@@ -266,8 +266,8 @@ WORLD_TEST(report_names_a_stalled_full_node)
 WORLD_TEST(report_names_a_full_node_that_refuses_the_blocks)
 {
     struct scene scene = scene_prepare(world);
-    coin_daemon_break(scene.daemon, FAULT_OVERPAY, NULL);
-    coin_daemon_set_version(scene.daemon, 270100, NULL);
+    coin_daemon_break(scene.daemon, FAULT_OVERPAY, nullptr);
+    coin_daemon_set_version(scene.daemon, 270100, nullptr);
     scene_start(&scene);
     rig_submit(scene.rig, SHARE_PLAIN);
     world_advance(world, 3 * MINUTE);

@@ -17,8 +17,8 @@ static void assert_metric(struct client *client, const char *series, int64_t wan
 static int64_t sum_of(struct client *client, const char *path, const char *begin)
 {
     double sum = 0;
-    for (const char *at = client_get(client, path).text; (at = strstr(at, begin)) != NULL; at++)
-        sum += strtod(strstr(at, "} ") + 2, NULL);
+    for (const char *at = client_get(client, path).text; (at = strstr(at, begin)) != nullptr; at++)
+        sum += strtod(strstr(at, "} ") + 2, nullptr);
     return (int64_t)sum;
 }
 
@@ -94,8 +94,8 @@ WORLD_TEST(blocks_and_relayed_shares_are_counted_and_every_stage_is_timed)
 
     size_t stages = 0;
     const char *text = client_get(client, "/metrics").text;
-    for (const char *at = text; (at = strstr(at, "_seconds_count")) != NULL; at++, stages++) {
-        if (strtod(strchr(at, ' '), NULL) == 0)
+    for (const char *at = text; (at = strstr(at, "_seconds_count")) != nullptr; at++, stages++) {
+        if (strtod(strchr(at, ' '), nullptr) == 0)
             fail_msg("never observed: %.80s", at - 20);
     }
     assert_true(stages >= 9);

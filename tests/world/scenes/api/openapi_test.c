@@ -46,7 +46,7 @@ static void assert_described(const struct tour *tour, const char *what, struct j
     assert_true(json_is_object(schema));
     assert_true(json_is_object(value));
     const char *difference = described_difference(&tour->api, schema, value);
-    if (difference != NULL)
+    if (difference != nullptr)
         fail_msg("%s%s", what, difference);
 }
 
@@ -54,9 +54,9 @@ static void assert_described(const struct tour *tour, const char *what, struct j
 static const char *fill_path(struct world *world, const char *path, const char *value)
 {
     const char *brace = strchr(path, '{');
-    return brace == NULL ? path
-                         : world_text(world, "%.*s%s%s", (int)(brace - path), path, value,
-                                      strchr(brace, '}') + 1);
+    return brace == nullptr ? path
+                            : world_text(world, "%.*s%s%s", (int)(brace - path), path, value,
+                                         strchr(brace, '}') + 1);
 }
 
 // Sends "METHOD PATH", and compares body and answer with the description.
@@ -69,7 +69,7 @@ static struct json_value visit(struct tour *tour, const char *request, const cha
     const char *path = world_text(world, "%.*s", (int)strcspn(url, "?"), url);
     struct json_value route = json_get(json_get(json_get(tour->api.root, "paths"), path), method);
     tour->visited = world_text(world, "%s%s ", tour->visited, text_at(route, "operationId"));
-    if (body != NULL)
+    if (body != nullptr)
         assert_described(tour, request,
                          value_at(route, "requestBody.content.application/json.schema"),
                          document_parse(world, body, strlen(body)));
@@ -88,12 +88,12 @@ static struct json_value visit(struct tour *tour, const char *request, const cha
 // A value for the parameter in the path of a document.
 static const char *path_value(struct tour *tour, const char *path)
 {
-    if (strstr(path, "{address}") != NULL)
+    if (strstr(path, "{address}") != nullptr)
         return rig_address(tour->scene.rig);
     if (strcmp(path, "/teams/{name}") == 0)
         return "red";
-    if (strstr(path, "/{id}") == NULL)
-        return NULL;
+    if (strstr(path, "/{id}") == nullptr)
+        return nullptr;
     const char *list = world_text(tour->scene.world, "%.*s", (int)strcspn(path + 1, "/"), path + 1);
     return text_at(json_get(client_read(tour->client, "%s", list), list), "0.id");
 }
@@ -104,12 +104,12 @@ static void visit_documents(struct tour *tour, bool with_parameters)
     for (EACH(routes, json_get(tour->api.root, "paths"))) {
         const char *path = member_name(world, routes);
         if (!json_exists(json_get(routes, "get")) || strcmp(path, "/events") == 0 ||
-            (!with_parameters && strchr(path, '{') != NULL))
+            (!with_parameters && strchr(path, '{') != nullptr))
             continue;
-        const char *query = strstr(path, "/statement") != NULL        ? "?sum=1"
+        const char *query = strstr(path, "/statement") != nullptr     ? "?sum=1"
                             : strcmp(path, "/workers/{address}") == 0 ? "?name=rig"
                                                                       : "";
-        visit(tour, world_text(world, "get %s%s", path, query), path_value(tour, path), NULL);
+        visit(tour, world_text(world, "get %s%s", path, query), path_value(tour, path), nullptr);
     }
 }
 
@@ -133,36 +133,36 @@ static void visit_operator_actions(struct tour *tour)
     struct world *world = tour->scene.world;
     const char *address = "{\"address\":\"192.0.2.7\"}";
     inbox_new(world, "hook");
-    const char *id =
-        text_at(visit(tour, "post /notifications/add", NULL, "{\"url\":\"http://hook/x\"}"), "id");
-    visit(tour, "post /notifications/{id}/test", id, NULL);
+    const char *id = text_at(
+        visit(tour, "post /notifications/add", nullptr, "{\"url\":\"http://hook/x\"}"), "id");
+    visit(tour, "post /notifications/{id}/test", id, nullptr);
     assert_true(json_is_object(
-        value_at(visit(tour, "get /notifications", NULL, NULL), "receivers.0.answer")));
-    visit(tour, "post /notifications/{id}/remove", id, NULL);
-    visit(tour, "post /peers/ban", NULL,
+        value_at(visit(tour, "get /notifications", nullptr, nullptr), "receivers.0.answer")));
+    visit(tour, "post /notifications/{id}/remove", id, nullptr);
+    visit(tour, "post /peers/ban", nullptr,
           "{\"address\":\"192.0.2.7\",\"seconds\":60,\"reason\":\"test\"}");
-    assert_int_equal(count_at(visit(tour, "get /peers", NULL, NULL), "bans"), 1);
-    visit(tour, "post /peers/unban", NULL, address);
-    visit(tour, "post /miners/ban", NULL, address);
-    struct json_value miners = visit(tour, "get /miners", NULL, NULL);
+    assert_int_equal(count_at(visit(tour, "get /peers", nullptr, nullptr), "bans"), 1);
+    visit(tour, "post /peers/unban", nullptr, address);
+    visit(tour, "post /miners/ban", nullptr, address);
+    struct json_value miners = visit(tour, "get /miners", nullptr, nullptr);
     assert_true(json_is_text(value_at(miners, "miners.0.peer")));
-    visit(tour, "post /miners/unban", NULL, address);
-    visit(tour, "post /miners/record", NULL, "{\"device\":\"rig\"}");
+    visit(tour, "post /miners/unban", nullptr, address);
+    visit(tour, "post /miners/record", nullptr, "{\"device\":\"rig\"}");
     visit(tour, "post /miners/{session}/disconnect",
-          world_text(world, "%d", (int)integer_at(miners, "miners.0.session")), NULL);
-    visit(tour, "post /log-level", NULL, "{\"level\":\"warn\"}");
-    assert_int_equal(count_at(visit(tour, "post /config/reload", NULL, NULL), "changed"), 1);
-    visit(tour, "post /new-block/{hash}", NO_HASH, NULL);
-    visit(tour, "post /workers/reset-best", NULL,
+          world_text(world, "%d", (int)integer_at(miners, "miners.0.session")), nullptr);
+    visit(tour, "post /log-level", nullptr, "{\"level\":\"warn\"}");
+    assert_int_equal(count_at(visit(tour, "post /config/reload", nullptr, nullptr), "changed"), 1);
+    visit(tour, "post /new-block/{hash}", NO_HASH, nullptr);
+    visit(tour, "post /workers/reset-best", nullptr,
           world_text(world, "{\"address\":\"%s\"}", rig_address(tour->scene.rig)));
-    visit(tour, "post /drain", NULL, NULL);
+    visit(tour, "post /drain", nullptr, nullptr);
     world_advance(world, MINUTE);
-    visit(tour, "post /workers/remove", NULL,
+    visit(tour, "post /workers/remove", nullptr,
           world_text(world, "{\"address\":\"%s\"}", rig_address(tour->scene.rig)));
-    visit(tour, "post /undrain", NULL, NULL);
-    visit(tour, "post /rejoin", NULL, NULL);
-    visit(tour, "post /first-node", NULL, "{\"state\":\"off\"}");
-    visit(tour, "post /restore?bytes=1", NULL, NULL);
+    visit(tour, "post /undrain", nullptr, nullptr);
+    visit(tour, "post /rejoin", nullptr, nullptr);
+    visit(tour, "post /first-node", nullptr, "{\"state\":\"off\"}");
+    visit(tour, "post /restore?bytes=1", nullptr, nullptr);
 }
 
 static const char *confirmation(struct world *world, const char *secret)
@@ -181,22 +181,22 @@ static void visit_account_actions(struct tour *tour)
     shoal_run(tour->scene.node, "account add ada --role admin <correct horse");
     tour->client = client_new(tour->scene.node, "browser");
     struct json_value session =
-        visit(tour, "post /session", NULL, "{\"name\":\"ada\",\"password\":\"correct horse\"}");
+        visit(tour, "post /session", nullptr, "{\"name\":\"ada\",\"password\":\"correct horse\"}");
     assert_string_equal(text_at(session, "role"), "admin");
-    assert_int_equal(client_sign_in(tour->client, "ada", "correct horse", NULL).status, 200);
-    visit(tour, "post /accounts", NULL,
+    assert_int_equal(client_sign_in(tour->client, "ada", "correct horse", nullptr).status, 200);
+    visit(tour, "post /accounts", nullptr,
           "{\"name\":\"eve\",\"role\":\"viewer\",\"password\":\"correct horse\"}");
     visit(tour, "put /accounts/{name}/password", "eve", "{\"password\":\"battery staple\"}");
-    const char *id =
-        text_at(visit(tour, "post /tokens", NULL, "{\"label\":\"one\",\"role\":\"viewer\"}"), "id");
-    visit(tour, "delete /tokens/{id}", id, NULL);
+    const char *id = text_at(
+        visit(tour, "post /tokens", nullptr, "{\"label\":\"one\",\"role\":\"viewer\"}"), "id");
+    visit(tour, "delete /tokens/{id}", id, nullptr);
     const char *secret = text_at(visit(tour, "post /accounts/{name}/totp", "eve", "{}"), "secret");
     visit(tour, "post /accounts/{name}/totp", "eve", confirmation(tour->scene.world, secret));
-    visit(tour, "get /accounts", NULL, NULL);
-    visit(tour, "delete /accounts/{name}/totp", "eve", NULL);
-    visit(tour, "delete /accounts/{name}", "eve", NULL);
-    visit(tour, "get /audit", NULL, NULL);
-    visit(tour, "delete /session", NULL, NULL);
+    visit(tour, "get /accounts", nullptr, nullptr);
+    visit(tour, "delete /accounts/{name}/totp", "eve", nullptr);
+    visit(tour, "delete /accounts/{name}", "eve", nullptr);
+    visit(tour, "get /audit", nullptr, nullptr);
+    visit(tour, "delete /session", nullptr, nullptr);
     tour->client = program;
 }
 
@@ -210,21 +210,22 @@ static void visit_settings(struct tour *tour)
     scene_await_work(peer);
     struct json_value invited =
         shoal_ask(peer, "{\"command\":\"invitation\",\"address\":\"peer\"}");
-    visit(tour, "post /settings/pool", NULL,
+    visit(tour, "post /settings/pool", nullptr,
           world_text(world, "{\"mode\":\"test\",\"pool\":\"%s\"}", text_at(invited, "invitation")));
-    visit(tour, "post /settings/daemon", NULL,
+    visit(tour, "post /settings/daemon", nullptr,
           world_text(world, "{\"url\":\"%s\"}", coin_daemon_url(tour->scene.daemon)));
-    visit(tour, "post /settings/aux-daemon", NULL,
+    visit(tour, "post /settings/aux-daemon", nullptr,
           world_text(world, "{\"url\":\"%s\"}", coin_daemon_url(tour->scene.aux_daemon)));
-    visit(tour, "post /settings/ports", NULL, "{\"mode\":\"test\"}");
-    visit(tour, "post /settings/seeds", NULL, "{\"seeds\":\"\"}");
-    visit(tour, "post /settings/fall-back", NULL, "{\"urls\":\"pool\"}");
-    visit(tour, "post /settings/templates", NULL, "{\"lend\":\"1\"}");
-    visit(tour, "post /settings/prices", NULL, "{\"coin_price\":\"2\"}");
-    visit(tour, "post /settings/proxy", NULL, "{\"mode\":\"test\",\"use\":\"0\"}");
-    visit(tour, "post /settings/tried-devices", NULL, "{\"mode\":\"test\",\"add\":\"NiceHash\"}");
-    visit(tour, "post /settings/public", NULL, "{\"mode\":\"test\",\"public\":\"1\"}");
-    visit(tour, "post /settings/hosts", NULL, "{\"stratum_address\":\"node\"}");
+    visit(tour, "post /settings/ports", nullptr, "{\"mode\":\"test\"}");
+    visit(tour, "post /settings/seeds", nullptr, "{\"seeds\":\"\"}");
+    visit(tour, "post /settings/fall-back", nullptr, "{\"urls\":\"pool\"}");
+    visit(tour, "post /settings/templates", nullptr, "{\"lend\":\"1\"}");
+    visit(tour, "post /settings/prices", nullptr, "{\"coin_price\":\"2\"}");
+    visit(tour, "post /settings/proxy", nullptr, "{\"mode\":\"test\",\"use\":\"0\"}");
+    visit(tour, "post /settings/tried-devices", nullptr,
+          "{\"mode\":\"test\",\"add\":\"NiceHash\"}");
+    visit(tour, "post /settings/public", nullptr, "{\"mode\":\"test\",\"public\":\"1\"}");
+    visit(tour, "post /settings/hosts", nullptr, "{\"stratum_address\":\"node\"}");
 }
 
 static void assert_parameters(struct world *world, const char *path, struct json_value route)
@@ -233,7 +234,7 @@ static void assert_parameters(struct world *world, const char *path, struct json
         bool is_required = false;
         const char *place = world_text(world, "{%s}", text_at(parameter, "name"));
         json_to_bool(json_get(parameter, "required"), &is_required);
-        assert_int_equal(is_required, strstr(path, place) != NULL);
+        assert_int_equal(is_required, strstr(path, place) != nullptr);
     }
 }
 
@@ -245,7 +246,7 @@ WORLD_TEST(each_route_answers_as_described)
     visit_documents(&tour, true);
     visit_operator_actions(&tour);
     visit_account_actions(&tour);
-    visit(&tour, "post /upgrade", NULL, NULL);
+    visit(&tour, "post /upgrade", nullptr, nullptr);
     size_t count = 0;
     for (EACH(routes, json_get(tour.api.root, "paths"))) {
         for (EACH(route, routes)) {
@@ -278,12 +279,12 @@ WORLD_TEST(documents_of_a_pool_with_an_auxiliary_chain_are_as_described)
     mine(&tour);
     visit_documents(&tour, true);
     const char *id = text_at(client_read(tour.client, "blocks"), "aux.blocks.0.id");
-    struct json_value block = visit(&tour, "get /blocks/{id}", id, NULL);
+    struct json_value block = visit(&tour, "get /blocks/{id}", id, nullptr);
     assert_true(truth_at(block, "is_aux"));
     assert_true(count_at(block, "outputs") > 1);
 
     const char *own = rig_address(tour.scene.rig), *aux = rig_aux_address(tour.scene.rig);
-    visit(&tour, "get /addresses/{address}/payments?coin=aux", aux, NULL);
+    visit(&tour, "get /addresses/{address}/payments?coin=aux", aux, nullptr);
     const char *file = shoal_run(tour.scene.node, "payouts --csv");
     assert_contains(file, world_text(world, ",%s,", own));
     assert_contains(file, world_text(world, ",%s,", aux));
@@ -293,7 +294,7 @@ static bool allows(const struct tour *tour, const char *type, const char *text)
 {
     const char *json = world_text(tour->scene.world, "\"%s\"", text);
     struct json_value value = document_parse(tour->scene.world, json, strlen(json));
-    return described_difference(&tour->api, component(tour, type), value) == NULL;
+    return described_difference(&tour->api, component(tour, type), value) == nullptr;
 }
 
 WORLD_TEST(description_gives_the_form_of_amounts_and_ids)
@@ -370,7 +371,7 @@ WORLD_TEST(each_kind_of_event_is_as_described)
     rig_disconnect(tour.scene.rig);
     shoal_stop(peer);
     world_advance(world, 5 * SECOND);
-    for (EACH(event, stream_events(stream, NULL)))
+    for (EACH(event, stream_events(stream, nullptr)))
         assert_described(&tour, text_at(event, "event"), component(&tour, "Event"), event);
     for (EACH(kind, json_get(component(&tour, "Event"), "oneOf")))
         assert_contains(stream_text(stream),
@@ -419,7 +420,7 @@ static size_t send_wrong_bodies(struct tour *tour, const char *path, struct json
     size_t count = 0;
     for (size_t i = 0; i < sizeof(bodies) / sizeof(bodies[0]); i++) {
         if (described_difference(&tour->api, schema,
-                                 document_parse(world, bodies[i], strlen(bodies[i]))) == NULL)
+                                 document_parse(world, bodies[i], strlen(bodies[i]))) == nullptr)
             continue;
         world_advance(world, SECOND);
         assert_problem(tour,

@@ -17,7 +17,7 @@ static bool proves_work(struct cluster *cluster)
     struct world *world = cluster->scene.world;
     rig_submit(cluster->rigs[1], SHARE_LINK);
     cluster_await_agreement(cluster, MINUTE);
-    world_cut(world, shoal_host(cluster->nodes[1]), NULL);
+    world_cut(world, shoal_host(cluster->nodes[1]), nullptr);
     world_until(world, node_peers(cluster->nodes[0]) + node_peers(cluster->nodes[1]) == 0,
                 5 * MINUTE);
     world_heal(world);

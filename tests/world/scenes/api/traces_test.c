@@ -62,12 +62,12 @@ static const char *attribute(struct json_value span, const char *key)
 
 static int64_t began_ns(struct json_value span)
 {
-    return strtoll(text_at(span, "startTimeUnixNano"), NULL, 10);
+    return strtoll(text_at(span, "startTimeUnixNano"), nullptr, 10);
 }
 
 static int64_t ended_ns(struct json_value span)
 {
-    return strtoll(text_at(span, "endTimeUnixNano"), NULL, 10);
+    return strtoll(text_at(span, "endTimeUnixNano"), nullptr, 10);
 }
 
 static int64_t length_ns(struct json_value span)

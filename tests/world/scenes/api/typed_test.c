@@ -16,7 +16,7 @@ struct key {
 
 struct value {
     const char *typed;
-    const char *read;    // NULL if it is refused
+    const char *read;    // nullptr if it is refused
     const char *refusal; // a part of the message
 };
 
@@ -37,7 +37,7 @@ static void check_config(const struct places *places, const struct key *key,
                          const struct value *value, const char *flags)
 {
     struct command_output output = shoal_try(places->scene.node, "config%s", flags);
-    if (value->read == NULL) {
+    if (value->read == nullptr) {
         assert_contains(output.error, value->refusal);
         return;
     }
@@ -45,7 +45,7 @@ static void check_config(const struct places *places, const struct key *key,
     // In a section, a key is printed without the first word of its name.
     const char *dash = strrchr(key->name, '-');
     assert_contains(output.out, world_text(places->scene.world, "%s = %s\n",
-                                           dash == NULL ? key->name : dash + 1, value->read));
+                                           dash == nullptr ? key->name : dash + 1, value->read));
 }
 
 static void check_settings(const struct places *places, const struct key *key,
@@ -55,8 +55,8 @@ static void check_settings(const struct places *places, const struct key *key,
     world_advance(world, 10 * SECOND); // stays below the rate limit
     struct answer answer = client_post(places->admin, world_text(world, "settings/%s", key->card),
                                        world_text(world, "{'%s':'%s'}", key->member, value->typed));
-    assert_contains(answer.text, value->read == NULL ? value->refusal : "\"is_saved\":true");
-    if (value->read != NULL)
+    assert_contains(answer.text, value->read == nullptr ? value->refusal : "\"is_saved\":true");
+    if (value->read != nullptr)
         check_config(places, key, value, "");
 }
 
@@ -102,20 +102,20 @@ WORLD_TEST(prices_are_read_alike_everywhere)
 {
     static const struct key key = {"coin-price", "SHOAL_COIN_PRICE", "prices", "coin_price"};
     static const struct value values[] = {
-        {"0,32", "0.32", NULL},
-        {"$85", "85", NULL},
-        {"86,5" GAP "€", "86.5", NULL},
-        {"87" GAP "USD", "87", NULL},
-        {"$61,000.5", "61000.5", NULL},
-        {"62.000,5", "62000.5", NULL},
-        {"63" GAP "000", "63000", NULL},
-        {"64’000", "64000", NULL},
-        {"1234,567", "1234.567", NULL},
-        {"0.125", "0.125", NULL},
-        {"+7.", "7", NULL},
-        {"6.5e004", "65000", NULL},
-        {"85.125", NULL, "is ambiguous: write 85125 for thousands, or 85.1250 for decimals"},
-        {"$1,200", NULL, "is ambiguous: write 1200 for thousands, or 1.2000 for decimals"},
+        {"0,32", "0.32", nullptr},
+        {"$85", "85", nullptr},
+        {"86,5" GAP "€", "86.5", nullptr},
+        {"87" GAP "USD", "87", nullptr},
+        {"$61,000.5", "61000.5", nullptr},
+        {"62.000,5", "62000.5", nullptr},
+        {"63" GAP "000", "63000", nullptr},
+        {"64’000", "64000", nullptr},
+        {"1234,567", "1234.567", nullptr},
+        {"0.125", "0.125", nullptr},
+        {"+7.", "7", nullptr},
+        {"6.5e004", "65000", nullptr},
+        {"85.125", nullptr, "is ambiguous: write 85125 for thousands, or 85.1250 for decimals"},
+        {"$1,200", nullptr, "is ambiguous: write 1200 for thousands, or 1.2000 for decimals"},
     };
     struct places places = begin(world);
     struct shoal *node = places.scene.node;
@@ -126,7 +126,7 @@ WORLD_TEST(prices_are_read_alike_everywhere)
         const struct value *value = &values[i];
         check_key(&places, &key, value);
         struct command_output csv = shoal_try(node, "payouts --csv --price %s", value->typed);
-        if (value->read == NULL) {
+        if (value->read == nullptr) {
             assert_contains(csv.error, value->refusal);
             continue;
         }
@@ -151,22 +151,22 @@ WORLD_TEST(addresses_are_read_alike_everywhere)
         const struct key *key;
         struct value value;
     } cases[] = {
-        {&seed, {"peer", "peer:8400", NULL}},
-        {&seed, {"daemon:1,peer", "daemon:1, peer:8400", NULL}},
-        {&seed, {"seed=peer:8400", "peer:8400", NULL}},
-        {&seed, {"peer,2001:db8::1,[::1]", "peer:8400, [2001:db8::1]:8400, [::1]:8400", NULL}},
-        {&seed, {"8400", NULL, "has no valid host"}},
-        {&seed, {"192.0.2.1.8400", NULL, "has no valid host"}},
-        {&seed, {"192.0.2.300", NULL, "has no valid host"}},
-        {&seed, {"peer..example", NULL, "has no valid host"}},
-        {&daemon, {host_port, url, NULL}},
-        {&daemon, {world_text(world, "btcrpc://%s", host_port), url, NULL}},
-        {&daemon, {"8332", NULL, "is neither a URL nor HOST:PORT"}},
-        {&daemon, {"192.0.2.1.8332", NULL, "is neither a URL nor HOST:PORT"}},
-        {&daemon, {world_text(world, "https//%s", host_port), NULL, "is neither a URL nor"}},
-        {&daemon, {world_text(world, "htps://%s", host_port), NULL, "begins with neither http"}},
-        {&daemon, {world_text(world, "tcp://%s", host_port), NULL, "begins with neither http"}},
-        {&contact, {"stratum+tcp://pool.example:3333/", "pool.example:3333", NULL}},
+        {&seed, {"peer", "peer:8400", nullptr}},
+        {&seed, {"daemon:1,peer", "daemon:1, peer:8400", nullptr}},
+        {&seed, {"seed=peer:8400", "peer:8400", nullptr}},
+        {&seed, {"peer,2001:db8::1,[::1]", "peer:8400, [2001:db8::1]:8400, [::1]:8400", nullptr}},
+        {&seed, {"8400", nullptr, "has no valid host"}},
+        {&seed, {"192.0.2.1.8400", nullptr, "has no valid host"}},
+        {&seed, {"192.0.2.300", nullptr, "has no valid host"}},
+        {&seed, {"peer..example", nullptr, "has no valid host"}},
+        {&daemon, {host_port, url, nullptr}},
+        {&daemon, {world_text(world, "btcrpc://%s", host_port), url, nullptr}},
+        {&daemon, {"8332", nullptr, "is neither a URL nor HOST:PORT"}},
+        {&daemon, {"192.0.2.1.8332", nullptr, "is neither a URL nor HOST:PORT"}},
+        {&daemon, {world_text(world, "https//%s", host_port), nullptr, "is neither a URL nor"}},
+        {&daemon, {world_text(world, "htps://%s", host_port), nullptr, "begins with neither http"}},
+        {&daemon, {world_text(world, "tcp://%s", host_port), nullptr, "begins with neither http"}},
+        {&contact, {"stratum+tcp://pool.example:3333/", "pool.example:3333", nullptr}},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
         check_key(&places, cases[i].key, &cases[i].value);

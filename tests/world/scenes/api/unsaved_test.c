@@ -20,7 +20,7 @@ struct bench {
 static const struct api_route *find_route(const char *name)
 {
     const struct api_route *route;
-    for (size_t i = 0; (route = action_route(i)) != NULL; i++) {
+    for (size_t i = 0; (route = action_route(i)) != nullptr; i++) {
         if (strcmp(route->name, name) == 0)
             break;
     }
@@ -35,7 +35,7 @@ static struct json_value act(struct bench *bench, const char *name, const char *
     struct world *world = bench->scene.world;
     const struct api_route *route = find_route(name);
     const char *path = route->path;
-    if (value != NULL)
+    if (value != nullptr)
         path = world_text(world, "%.*s%s%s", (int)strcspn(path, "{"), path, value,
                           strchr(path, '}') + 1);
     world_advance(world, SECOND); // stays below the rate limit
@@ -60,51 +60,52 @@ static void act_on_miners(struct bench *bench)
     struct world *world = bench->scene.world;
     const char *own = world_text(world, "{'address':'%s'}", rig_address(bench->scene.rig));
     int session = (int)integer_at(client_read(bench->admin, "miners"), "miners.0.session");
-    act(bench, "miners/ban", NULL, STRANGER);
-    act(bench, "miners/unban", NULL, STRANGER);
-    act(bench, "miners/record", NULL, "{'device':'rig'}");
-    act(bench, "workers/reset-best", NULL, own);
-    act(bench, "miners/disconnect", world_text(world, "%d", session), NULL);
-    act(bench, "drain", NULL, NULL);
-    act(bench, "workers/remove", NULL, own);
-    act(bench, "undrain", NULL, NULL);
+    act(bench, "miners/ban", nullptr, STRANGER);
+    act(bench, "miners/unban", nullptr, STRANGER);
+    act(bench, "miners/record", nullptr, "{'device':'rig'}");
+    act(bench, "workers/reset-best", nullptr, own);
+    act(bench, "miners/disconnect", world_text(world, "%d", session), nullptr);
+    act(bench, "drain", nullptr, nullptr);
+    act(bench, "workers/remove", nullptr, own);
+    act(bench, "undrain", nullptr, nullptr);
 }
 
 static void act_on_node(struct bench *bench)
 {
     const char *id =
-        text_at(act(bench, "notifications/add", NULL, "{'url':'http://hook/x'}"), "id");
-    act(bench, "notifications/test", id, NULL);
-    act(bench, "notifications/remove", id, NULL);
-    act(bench, "peers/ban", NULL, STRANGER);
-    act(bench, "peers/unban", NULL, STRANGER);
-    act(bench, "log-level", NULL, "{'level':'warn'}");
+        text_at(act(bench, "notifications/add", nullptr, "{'url':'http://hook/x'}"), "id");
+    act(bench, "notifications/test", id, nullptr);
+    act(bench, "notifications/remove", id, nullptr);
+    act(bench, "peers/ban", nullptr, STRANGER);
+    act(bench, "peers/unban", nullptr, STRANGER);
+    act(bench, "log-level", nullptr, "{'level':'warn'}");
     shoal_configure(bench->scene.node, "notify = http://hook/y");
-    act(bench, "config/reload", NULL, NULL);
-    act(bench, "new-block", NO_HASH, NULL);
-    act(bench, "rejoin", NULL, NULL);
-    act(bench, "first-node", NULL, "{'state':'off'}");
+    act(bench, "config/reload", nullptr, nullptr);
+    act(bench, "new-block", NO_HASH, nullptr);
+    act(bench, "rejoin", nullptr, nullptr);
+    act(bench, "first-node", nullptr, "{'state':'off'}");
 }
 
 // A change that restarts the node is only tested.
 static void act_on_settings(struct bench *bench)
 {
     const struct scene *scene = &bench->scene;
-    assert_false(truth_at(act(bench, "settings/seeds", NULL, "{'first_node':'1'}"), "is_on_disk"));
-    act(bench, "settings", NULL, NULL);
-    act(bench, "settings/daemon", NULL,
+    assert_false(
+        truth_at(act(bench, "settings/seeds", nullptr, "{'first_node':'1'}"), "is_on_disk"));
+    act(bench, "settings", nullptr, nullptr);
+    act(bench, "settings/daemon", nullptr,
         world_text(scene->world, "{'url':'%s'}", coin_daemon_url(scene->daemon)));
-    act(bench, "settings/aux-daemon", NULL,
+    act(bench, "settings/aux-daemon", nullptr,
         world_text(scene->world, "{'url':'%s'}", coin_daemon_url(scene->aux_daemon)));
-    act(bench, "settings/fall-back", NULL, "{'urls':'pool'}");
-    act(bench, "settings/templates", NULL, "{'lend':'1'}");
-    act(bench, "settings/prices", NULL, "{'coin_price':'2'}");
-    act(bench, "settings/hosts", NULL, "{'stratum_address':'node'}");
-    act(bench, "settings/tried-devices", NULL, "{'add':'NiceHash'}");
-    act(bench, "settings/ports", NULL, "{'mode':'test'}");
-    act(bench, "settings/proxy", NULL, "{'mode':'test','use':'0'}");
-    act(bench, "settings/public", NULL, "{'mode':'test','public':'1'}");
-    act(bench, "settings/pool", NULL,
+    act(bench, "settings/fall-back", nullptr, "{'urls':'pool'}");
+    act(bench, "settings/templates", nullptr, "{'lend':'1'}");
+    act(bench, "settings/prices", nullptr, "{'coin_price':'2'}");
+    act(bench, "settings/hosts", nullptr, "{'stratum_address':'node'}");
+    act(bench, "settings/tried-devices", nullptr, "{'add':'NiceHash'}");
+    act(bench, "settings/ports", nullptr, "{'mode':'test'}");
+    act(bench, "settings/proxy", nullptr, "{'mode':'test','use':'0'}");
+    act(bench, "settings/public", nullptr, "{'mode':'test','public':'1'}");
+    act(bench, "settings/pool", nullptr,
         "{'mode':'test','pool':'new','pool_name':'orchard','hashrate':'5 TH/s'}");
 }
 
@@ -131,9 +132,9 @@ WORLD_TEST_V1(each_action_that_writes_to_the_store_reports_it, ONLY_V1)
     shoal_fill_disk(bench.scene.node, false); // a full disk prevents an upgrade
     bench.has_room = true;
     world_advance(world, MINUTE);
-    act(&bench, "upgrade", NULL, NULL);
-    for (size_t i = 0; (route = action_route(i)) != NULL; i++) {
-        if (strstr(bench.visited, world_text(world, " %s ", route->name)) == NULL)
+    act(&bench, "upgrade", nullptr, nullptr);
+    for (size_t i = 0; (route = action_route(i)) != nullptr; i++) {
+        if (strstr(bench.visited, world_text(world, " %s ", route->name)) == nullptr)
             fail_msg("the action %s needs a sample request", route->name);
     }
 }
@@ -150,7 +151,7 @@ WORLD_TEST_V1(repeated_request_is_still_unsaved, ONLY_V1)
 WORLD_TEST_V1(command_warns_of_an_unsaved_change, ONLY_V1)
 {
     struct bench bench = begin_on_full_disk(world);
-    act(&bench, "notifications/add", NULL, "{'url':'http://hook/x'}");
+    act(&bench, "notifications/add", nullptr, "{'url':'http://hook/x'}");
     assert_string_not_equal(shoal_try(bench.scene.node, "notify-test").error, "");
     shoal_fill_disk(bench.scene.node, false);
     world_advance(world, MINUTE);

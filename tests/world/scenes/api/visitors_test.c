@@ -49,10 +49,10 @@ static void search(struct walk *walk, const char *path, const char *public, cons
 {
     for (struct plant *each = walk->plants; each < walk->plants + walk->count; each++) {
         const char *found = strstr(public, each->value);
-        if (found != NULL)
+        if (found != nullptr)
             fail_msg("%s shows %s: %.300s", path, each->value,
                      found - public > 150 ? found - 150 : public);
-        each->is_seen |= strstr(private, each->value) != NULL;
+        each->is_seen |= strstr(private, each->value) != nullptr;
     }
 }
 
@@ -62,7 +62,7 @@ static void visit(struct walk *walk, const char *path)
     world_advance(walk->scene.world, SECOND / 5); // stays below the rate limit
     struct answer private = client_get(walk->owner, path);
     struct answer public = client_get(walk->visitor, path);
-    if (private.status == 404 && strstr(path, "/" UNKNOWN_VALUE) != NULL)
+    if (private.status == 404 && strstr(path, "/" UNKNOWN_VALUE) != nullptr)
         fail_msg("%s needs a value in value_for", path);
     bool is_refused = public.status == 401 || public.status == 404;
     if (public.status != 200 && !is_refused && !(path[0] == '/' && public.status == 503))
@@ -72,9 +72,9 @@ static void visit(struct walk *walk, const char *path)
 
 static const char *value_for(const struct walk *walk, const char *path)
 {
-    if (strstr(path, "{address}") != NULL)
+    if (strstr(path, "{address}") != nullptr)
         return rig_address(walk->scene.rig);
-    if (strstr(path, "{id}") != NULL)
+    if (strstr(path, "{id}") != nullptr)
         return strncmp(path, "blocks/", 7) == 0 ? walk->block : walk->share;
     return strncmp(path, "teams/", 6) == 0 ? "red" : UNKNOWN_VALUE;
 }
@@ -88,12 +88,12 @@ static void visit_all(struct walk *walk)
         const char *path = member_name(world, at) + 1, *brace = strchr(path, '{');
         if (!json_exists(json_get(at, "get")) || strcmp(path, "events") == 0)
             continue;
-        if (brace != NULL)
+        if (brace != nullptr)
             path = world_text(world, "%.*s%s%s", (int)(brace - path), path, value_for(walk, path),
                               strchr(brace, '}') + 1);
-        const char *query = strstr(path, "/statement") != NULL  ? "?sum=1"
-                            : strncmp(path, "workers/", 8) == 0 ? "?name=rig"
-                                                                : "";
+        const char *query = strstr(path, "/statement") != nullptr ? "?sum=1"
+                            : strncmp(path, "workers/", 8) == 0   ? "?name=rig"
+                                                                  : "";
         visit(walk, world_text(world, "%s%s", path, query));
     }
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
@@ -225,13 +225,13 @@ WORLD_TEST_V1(no_problem_of_a_full_node_shows_its_url, ONLY_V1)
     world_advance(world, 20 * MINUTE);
     visit_all(&walk);
     for (size_t i = 0; i < sizeof(faults) / sizeof(faults[0]); i++) {
-        coin_daemon_break(daemon, faults[i], NULL);
+        coin_daemon_break(daemon, faults[i], nullptr);
         world_advance(world, 3 * MINUTE);
         assert_alert(&walk, "daemon");
         visit_all(&walk);
         // Advice that names only a scheme is nothing private.
-        assert_int_equal(strstr(client_get(walk.visitor, "status").text, "https:// ") != NULL,
-                         strstr(client_get(walk.owner, "status").text, "https:// ") != NULL);
+        assert_int_equal(strstr(client_get(walk.visitor, "status").text, "https:// ") != nullptr,
+                         strstr(client_get(walk.owner, "status").text, "https:// ") != nullptr);
     }
 
     // The history of notifications still has the earlier URL.

@@ -20,7 +20,7 @@ static struct owner prepare(struct scene scene)
 {
     scene_use_setup(&scene);
     shoal_configure(scene.node, "rendezvous-node = 127.0.0.1:6881"); // no DHT node answers
-    return (struct owner){scene, NULL};
+    return (struct owner){scene, nullptr};
 }
 
 static void start(struct owner *owner)
@@ -164,7 +164,7 @@ WORLD_TEST(local_daemon_is_used_for_its_own_coin_only)
                         "http://127.0.0.1:8332/");
 }
 
-// `address` is as it is typed; NULL: ana's usual one.
+// `address` is as it is typed; nullptr: ana's usual one.
 static void find_block(struct shoal *node, const char *chain, const char *address)
 {
     struct world *world = shoal_world(node);
@@ -200,10 +200,10 @@ WORLD_TEST(founder_keeps_the_payments_of_both_coins_apart_and_invites_a_friend)
     shoal_configure(node, "notify = http://hook/");
     start(&owner);
     scene_await_work(node);
-    find_block(node, "devchain", NULL);
+    find_block(node, "devchain", nullptr);
 
     found_pool(&owner, cash);
-    find_block(node, COIN_DAEMON_CASH, NULL);
+    find_block(node, COIN_DAEMON_CASH, nullptr);
     coin_daemon_mine(cash, 8);
     const char *bare = strchr(address, ':') + 1;
     world_until(world, inbox_count(hook, world_text(world, "To %.8s...", bare)) == 1, 10 * MINUTE);

@@ -97,7 +97,7 @@ WORLD_TEST(block_pays_sixty_miners_by_either_protocol_and_passes_the_self_check)
     scene_start(&scene);
     for (int i = 0; i < 62; i++) {
         struct rig *rig = rig_start_with(scene.node, world_text(world, "miner%d", i),
-                                         (enum rig_protocol)(RIG_V1 + i % 3), NULL);
+                                         (enum rig_protocol)(RIG_V1 + i % 3), nullptr);
         find_block(world, scene.daemon, rig);
         rig_disconnect(rig);
     }
@@ -133,7 +133,7 @@ WORLD_TEST(miners_use_the_fall_back_pool_from_the_expiry_of_the_daemon_to_its_up
     struct foreign_pool *other = foreign_pool_new(world, "other");
     shoal_configure(scene.node, "upstream-url = %s\nupstream-back = 10", foreign_pool_url(other));
     scene_start(&scene);
-    coin_daemon_break(scene.daemon, FAULT_EXPIRED, NULL);
+    coin_daemon_break(scene.daemon, FAULT_EXPIRED, nullptr);
     world_until(world, rig_works_on(scene.rig, foreign_pool_tip(other)), 3 * MINUTE);
     rig_submit(scene.rig, SHARE_FOREIGN);
     assert_int_equal(foreign_pool_credited(other, rig_user(scene.rig)), 1);
@@ -142,7 +142,7 @@ WORLD_TEST(miners_use_the_fall_back_pool_from_the_expiry_of_the_daemon_to_its_up
     assert_null(strstr(status, "expire=0"));
     assert_int_equal(shoal_logged(scene.node, "expire=0"), 0);
 
-    coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
+    coin_daemon_break(scene.daemon, FAULT_OFF, nullptr);
     world_until(world, rig_works_on(scene.rig, coin_daemon_tip(scene.daemon).id), 2 * MINUTE);
     find_block(world, scene.daemon, scene.rig);
 }

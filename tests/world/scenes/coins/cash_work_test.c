@@ -45,7 +45,7 @@ static bool has_reason(struct shoal *node, const char *code)
 
 static bool has_problem(struct shoal *node, const char *code)
 {
-    return strstr(client_get(client_new(node, "browser"), "/healthz").text, code) != NULL;
+    return strstr(client_get(client_new(node, "browser"), "/healthz").text, code) != nullptr;
 }
 
 static void mine(const struct scene *scene, unsigned blocks)
@@ -264,7 +264,7 @@ WORLD_TEST(fast_share_ten_minutes_ahead_is_refused_and_its_block_submitted)
     mine(&scene, 11);
     for (enum rig_protocol protocol = RIG_V1; protocol <= RIG_V2_EXTENDED; protocol++) {
         struct rig *rig =
-            rig_start_with(scene.node, "ben", protocol, protocol == RIG_V1 ? "solo" : NULL);
+            rig_start_with(scene.node, "ben", protocol, protocol == RIG_V1 ? "solo" : nullptr);
         assert_string_equal(send_block_ahead(&scene, rig, 590), "accepted");
         assert_contains(send_block_ahead(&scene, rig, 650),
                         protocol == RIG_V1 ? "ntime" : "invalid-share");

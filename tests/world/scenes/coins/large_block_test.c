@@ -39,7 +39,7 @@ static struct finder prepare(struct world *world)
     assert_int_equal(node_peers(honest), 1);
 
     coin_daemon_isolate(scene.daemon, true);
-    world_cut(world, shoal_host(useless[0]), NULL);
+    world_cut(world, shoal_host(useless[0]), nullptr);
     finder.height = coin_daemon_height(far.daemon);
     return finder;
 }
@@ -74,7 +74,7 @@ WORLD_TEST(block_that_an_isolated_daemon_has_accepted_reaches_the_only_other_dae
 WORLD_TEST(second_block_of_an_isolated_daemon_does_not_cancel_the_first)
 {
     const struct finder finder = prepare(world);
-    world_cut(world, shoal_host(finder.useless[1]), NULL);
+    world_cut(world, shoal_host(finder.useless[1]), nullptr);
     rig_submit(finder.scene.rig, SHARE_BLOCK);
     world_advance(world, 8 * SECOND);
     assert_int_equal(coin_daemon_height(finder.far_daemon), finder.height);

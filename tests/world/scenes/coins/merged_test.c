@@ -51,7 +51,7 @@ WORLD_TEST(summaries_count_auxiliary_blocks_or_name_their_coin)
     rig_submit(scene.rig, SHARE_AUX_BLOCK);
     rig_submit(solo, SHARE_AUX_BLOCK);
     world_advance(world, 5 * SECOND);
-    coin_daemon_break(scene.aux_daemon, FAULT_REJECT, NULL);
+    coin_daemon_break(scene.aux_daemon, FAULT_REJECT, nullptr);
     rig_submit(solo, SHARE_AUX_BLOCK);
     world_advance(world, 5 * SECOND);
     struct json_value found = value_at(shoal_ask(scene.node, "status"), "found");
@@ -100,7 +100,7 @@ WORLD_TEST(other_node_brings_an_auxiliary_block_to_its_own_daemon)
 WORLD_TEST(auxiliary_daemon_on_another_chain_is_named_as_such)
 {
     struct scene scene = begin_merged(world);
-    coin_daemon_break(scene.aux_daemon, FAULT_OTHER_CHAIN, NULL);
+    coin_daemon_break(scene.aux_daemon, FAULT_OTHER_CHAIN, nullptr);
     world_advance(world, MINUTE);
     assert_contains(shoal_log(scene.node), "but the auxiliary chain of this pool is devchain-aux");
 }

@@ -104,14 +104,14 @@ static struct paid begin_paid(struct world *world)
     return paid;
 }
 
-// The row of a coin has this price and its value; NULL: both are empty.
+// The row of a coin has this price and its value; nullptr: both are empty.
 static void assert_priced(const struct paid *paid, const char *file, size_t coin, const char *price)
 {
     struct world *world = paid->scene.world;
-    const char *end = price == NULL
+    const char *end = price == nullptr
                           ? ","
                           : world_text(world, "%s,%.2f", price,
-                                       (double)paid->sats[coin] / 1e8 * strtod(price, NULL));
+                                       (double)paid->sats[coin] / 1e8 * strtod(price, nullptr));
     assert_contains(file, world_text(world, "%s,%s,%s,", paid->rows[coin], end, paid->txids[coin]));
 }
 
@@ -142,7 +142,7 @@ WORLD_TEST(price_belongs_to_one_coin)
     struct command_output one = shoal_try(scene->node, "payouts --csv --price 90");
     assert_int_equal(one.status, 0);
     assert_priced(&paid, one.out, 0, "90");
-    assert_priced(&paid, one.out, 1, NULL);
+    assert_priced(&paid, one.out, 1, nullptr);
     assert_contains(one.error, "empty value (1)");
     assert_contains(one.error, "--price devchain-aux=PRICE");
     const char *file = download(scene, address, "price=90"), *note = strstr(file, "\"Note: ");
@@ -222,7 +222,7 @@ WORLD_TEST(route_and_command_give_the_same_bytes_in_each_format_with_and_without
             scene->node, "payouts --csv %s --zone=-05:00 --format %s%s", address, format, price[1]);
         assert_string_equal(output.out, file);
         for (size_t coin = 0; coin < 2; coin++) // these payments are too young for tax programs
-            assert_int_equal(strstr(file, paid.txids[coin]) != NULL, i / 3 < 4);
+            assert_int_equal(strstr(file, paid.txids[coin]) != nullptr, i / 3 < 4);
         if (i / 3 < 3 && i % 3 > 0) // a spreadsheet with prices
             assert_contains(strstr(file, "Note:"), "EUR");
         assert_contains(output.error, "Count them only once.");
@@ -331,7 +331,7 @@ WORLD_TEST(file_without_an_address_has_the_miners_of_other_nodes_only_on_request
     shoal_start(other);
     scene_await_work(other);
     find_block(&paid);
-    world_until(world, strstr(shoal_run(other, "payouts --csv --all"), paid.rows[1]) != NULL,
+    world_until(world, strstr(shoal_run(other, "payouts --csv --all"), paid.rows[1]) != nullptr,
                 MINUTE);
     assert_contains(shoal_run(other, "payouts --csv --all"), paid.rows[0]);
     const char *own = shoal_run(other, "payouts --csv");

@@ -31,7 +31,7 @@ static const char *const models[] = {"Bitaxe 2.15", "Bitaxe 2.10", "NerdQAxe 1.0
 
 struct home {
     struct scene scene;
-    struct foreign_pool *pool; // NULL: the node has no fall-back pool
+    struct foreign_pool *pool; // nullptr: the node has no fall-back pool
     struct rig *other;
     struct device_model model;
     struct rig *device;
@@ -44,8 +44,8 @@ struct cause {
     enum foreign_fault fault; // of that pool
     int64_t retry_ms;
     bool is_only_at_start;
-    const char *address; // NULL: a right one
-    const char *alert;   // the code of an alert that the owner must see; NULL: any
+    const char *address; // nullptr: a right one
+    const char *alert;   // the code of an alert that the owner must see; nullptr: any
 };
 
 static struct home prepare(struct world *world, const char *model, const char *address)
@@ -144,7 +144,7 @@ static void set_cause(struct home *home, const struct cause *cause, bool is_on)
 {
     if (cause->has_pool)
         foreign_pool_settings(home->pool)->fault = is_on ? cause->fault : FOREIGN_WORKS;
-    if (cause->set != NULL)
+    if (cause->set != nullptr)
         cause->set(home, is_on);
     else if (cause->has_pool)
         restart_pool(home);
@@ -184,8 +184,9 @@ static void play_cell(struct world *world, const struct cause *cause, const char
     int64_t percent = percent_at_backup(&home, STAY_MS), back_s = -1;
     if (percent < KEPT_PERCENT)
         fail_msg("%s keeps %lld %% of its work", model, (long long)percent);
-    assert_true(cause->alert == NULL || alert_severity(home.scene.node, cause->alert)[0] != '\0');
-    if (cause->address == NULL) {
+    assert_true(cause->alert == nullptr ||
+                alert_severity(home.scene.node, cause->alert)[0] != '\0');
+    if (cause->address == nullptr) {
         set_cause(&home, cause, false);
         if (cause->has_pool)
             await_pool(&home, cause->retry_ms);
@@ -194,7 +195,7 @@ static void play_cell(struct world *world, const struct cause *cause, const char
         assert_int_equal(percent_at_backup(&home, 2 * MINUTE), 0);
         assert_true(rig_has_job(home.device));
     }
-    if (getenv("WORLD_LOG") != NULL)
+    if (getenv("WORLD_LOG") != nullptr)
         printf("%s%s: %lld/%lld/%lld\n", model, has_mined ? ", after mining" : "",
                (long long)left_s, (long long)percent, (long long)back_s);
 }
@@ -326,7 +327,7 @@ static void crowd_coinbase(struct home *home)
 WORLD_TEST_V1(too_long_coinbase_keeps_each_model_at_the_node_on_solo_jobs, OWN_PROTOCOL)
 {
     for (size_t i = 0; i < 2 * MODELS_COUNT; i++) {
-        struct home home = prepare(world = world_begin_again(world), models[i / 2], NULL);
+        struct home home = prepare(world = world_begin_again(world), models[i / 2], nullptr);
         if (i % 2 == 1) {
             add_pool(&home);
             foreign_pool_settings(home.pool)->fault = FOREIGN_REFUSES;
@@ -363,18 +364,18 @@ WORLD_TEST_V1(fall_back_pool_is_silent_or_freezes, OWN_PROTOCOL)
 
 WORLD_TEST_V1(fall_back_pool_has_no_jobs, OWN_PROTOCOL)
 {
-    play_row(world, (struct cause){NULL, true, FOREIGN_SILENT, .retry_ms = RETRY_MS});
+    play_row(world, (struct cause){nullptr, true, FOREIGN_SILENT, .retry_ms = RETRY_MS});
 }
 
 WORLD_TEST_V1(fall_back_pool_refuses_the_user_name, OWN_PROTOCOL)
 {
-    play_row(world, (struct cause){NULL, true, FOREIGN_REFUSES, .retry_ms = RETRY_MS});
+    play_row(world, (struct cause){nullptr, true, FOREIGN_REFUSES, .retry_ms = RETRY_MS});
 }
 
 static void play_suspension(struct world *world, enum foreign_fault fault)
 {
-    play_row(world, (struct cause){fault == FOREIGN_CLOSES ? NULL : keep_connections, true, fault,
-                                   .retry_ms = LATE_RETRY_MS, .alert = "upstream_rejects"});
+    play_row(world, (struct cause){fault == FOREIGN_CLOSES ? nullptr : keep_connections, true,
+                                   fault, .retry_ms = LATE_RETRY_MS, .alert = "upstream_rejects"});
 }
 
 WORLD_TEST_V1(fall_back_pool_rejects_shares, OWN_PROTOCOL)
@@ -418,7 +419,7 @@ static bool is_at_node_of_slow_pool(const struct home *home)
 // A probe waits for five seconds, and the pool's first job takes longer.
 WORLD_TEST_V1(bitaxe_returns_for_the_jobs_of_a_slow_fall_back_pool, OWN_PROTOCOL)
 {
-    struct home home = prepare(world, "Bitaxe 2.15", NULL);
+    struct home home = prepare(world, "Bitaxe 2.15", nullptr);
     add_pool(&home);
     coin_daemon_set_syncing(home.scene.daemon, 1);
     rig_switch_on(home.device, true);
@@ -433,7 +434,7 @@ WORLD_TEST_V1(bitaxe_returns_for_the_jobs_of_a_slow_fall_back_pool, OWN_PROTOCOL
 WORLD_TEST_V1(device_without_a_backup_pool_resumes_after_an_outage, OWN_PROTOCOL)
 {
     for (size_t i = 0; i < MODELS_COUNT; i++) {
-        struct home home = prepare(world = world_begin_again(world), models[i], NULL);
+        struct home home = prepare(world = world_begin_again(world), models[i], nullptr);
         add_pool(&home);
         foreign_pool_settings(home.pool)->fault = FOREIGN_REFUSES;
         coin_daemon_stop(home.scene.daemon);
@@ -449,7 +450,7 @@ WORLD_TEST_V1(device_without_a_backup_pool_resumes_after_an_outage, OWN_PROTOCOL
 WORLD_TEST_V1(restart_costs_no_device_more_than_one_pause, OWN_PROTOCOL)
 {
     for (size_t i = 0; i < MODELS_COUNT; i++) {
-        struct home home = prepare(world = world_begin_again(world), models[i], NULL);
+        struct home home = prepare(world = world_begin_again(world), models[i], nullptr);
         shoal_start(home.scene.node);
         scene_await_work(home.scene.node);
         rig_switch_on(home.device, false);
@@ -483,7 +484,7 @@ WORLD_TEST_V1(refused_antminer_does_not_flood_the_log, OWN_PROTOCOL)
     scene_await_work(home.scene.node);
     assert_in_range(count_lines_in_an_hour(&home), 1, 6);
     for (int is_unsuitable = 0; is_unsuitable < 2; is_unsuitable++) {
-        home = prepare(world = world_begin_again(world), "L3+", NULL);
+        home = prepare(world = world_begin_again(world), "L3+", nullptr);
         add_pool(&home);
         if (is_unsuitable)
             foreign_pool_settings(home.pool)->version_mask = 0;
@@ -498,7 +499,7 @@ WORLD_TEST_V1(refused_antminer_does_not_flood_the_log, OWN_PROTOCOL)
 // Its probe is a bare connection, which the node accepts before it refuses. The manual says so.
 WORLD_TEST_V1(bitaxe_with_stratum_v2_loses_some_of_its_backup_work, OWN_PROTOCOL)
 {
-    struct home home = prepare(world, "Bitaxe 2.15", NULL);
+    struct home home = prepare(world, "Bitaxe 2.15", nullptr);
     home.device = rig_new(home.scene.node, &(struct rig_options){.name = "ana.device",
                                                                  .protocol = RIG_V2_STANDARD,
                                                                  .has_vardiff = true,

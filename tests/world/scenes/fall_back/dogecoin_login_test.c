@@ -63,7 +63,8 @@ WORLD_TEST(login_has_its_dogecoin_address_whenever_the_node_has_jobs_with_dogeco
 {
     static const char *const configurations[] = {ALONE, SPLIT};
     for (size_t i = 0; i < 4; i++) {
-        struct stage stage = prepare(world = world_begin_again(world), configurations[i / 2], NULL);
+        struct stage stage =
+            prepare(world = world_begin_again(world), configurations[i / 2], nullptr);
         struct coin_daemon *daemon = i % 2 == 0 ? stage.scene.daemon : stage.scene.aux_daemon;
         start(&stage);
         assert_keeps_own_jobs(&stage);
@@ -81,7 +82,7 @@ WORLD_TEST(login_has_its_dogecoin_address_whenever_the_node_has_jobs_with_dogeco
 // The old connection serves on, because the pool refuses the new one with any password.
 WORLD_TEST(connection_without_the_address_is_reported_and_ended_after_a_failed_renewal)
 {
-    struct stage stage = prepare(world, "", NULL);
+    struct stage stage = prepare(world, "", nullptr);
     coin_daemon_stop(stage.scene.daemon);
     start(&stage);
     world_until(world, is_at_pool(&stage), SECOND);
@@ -95,7 +96,7 @@ WORLD_TEST(connection_without_the_address_is_reported_and_ended_after_a_failed_r
 
 WORLD_TEST(miner_prefers_the_next_pool_that_accepts_its_dogecoin_address)
 {
-    struct stage stage = prepare(world, ALONE "\nupstream-url = next:3333", NULL);
+    struct stage stage = prepare(world, ALONE "\nupstream-url = next:3333", nullptr);
     struct foreign_pool *next = foreign_pool_new(world, "next");
     start(&stage);
     world_until(world, rig_works_on(stage.rig, foreign_pool_tip(next)), SECOND);
@@ -117,7 +118,7 @@ WORLD_TEST(pool_that_refuses_another_option_gets_the_dogecoin_address)
 
 WORLD_TEST(miner_without_a_dogecoin_address_loses_nothing)
 {
-    struct stage stage = prepare(world, ALONE, NULL);
+    struct stage stage = prepare(world, ALONE, nullptr);
     stage.rig = rig_new(stage.scene.node,
                         &(struct rig_options){.name = "ben.rig", .has_no_aux_address = true});
     start(&stage);
@@ -133,9 +134,9 @@ WORLD_TEST(configured_password_needs_the_dogecoin_address_unless_it_is_that_of_a
                                            {"x\nupstream-user = account", ""}};
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         world = world_begin_again(world);
-        struct stage stage =
-            prepare(world, world_text(world, ALONE "\nupstream-password = %s", cases[i][0]), NULL);
-        foreign_pool_settings(stage.pool)->password = NULL;
+        struct stage stage = prepare(
+            world, world_text(world, ALONE "\nupstream-password = %s", cases[i][0]), nullptr);
+        foreign_pool_settings(stage.pool)->password = nullptr;
         start(&stage);
         world_until(world, is_at_pool(&stage), SECOND);
         assert_string_equal(severity(&stage), cases[i][1]);
@@ -144,7 +145,7 @@ WORLD_TEST(configured_password_needs_the_dogecoin_address_unless_it_is_that_of_a
 
 WORLD_TEST(only_jobs_with_dogecoin_solve_the_loss)
 {
-    struct stage stage = prepare(world, "", NULL);
+    struct stage stage = prepare(world, "", nullptr);
     const struct lasting lasting = {.node = stage.scene.node, .hook = stage.hook, .rig = stage.rig};
     coin_daemon_stop(stage.scene.daemon);
     start(&stage);

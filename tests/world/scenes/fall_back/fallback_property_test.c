@@ -235,7 +235,7 @@ static void heal_pool(const struct trial *trial, struct trial_pool *pool)
         return;
     settings->fault = FOREIGN_WORKS;
     settings->version_mask = 0x1fffe000;
-    settings->dropped_user = NULL;
+    settings->dropped_user = nullptr;
     settings->lifetime_ms = 0;
     if (pool->is_stopped)
         foreign_pool_start(pool->actor);
@@ -252,7 +252,7 @@ static void fail_daemon(const struct trial *trial)
     if (kind == 3)
         coin_daemon_stop(trial->scene.daemon);
     else
-        coin_daemon_break(trial->scene.daemon, faults[kind], NULL);
+        coin_daemon_break(trial->scene.daemon, faults[kind], nullptr);
 }
 
 static bool is_any_away(const struct trial *trial)
@@ -268,7 +268,7 @@ static bool is_any_away(const struct trial *trial)
 static void interrupt_outage(struct trial *trial, bool is_short)
 {
     coin_daemon_stop(trial->scene.daemon);
-    coin_daemon_break(trial->scene.daemon, FAULT_OFF, NULL);
+    coin_daemon_break(trial->scene.daemon, FAULT_OFF, nullptr);
     coin_daemon_start(trial->scene.daemon);
     for (int i = 0; !is_short && is_any_away(trial); i++) {
         assert_in_range(i, 0, 60);
@@ -306,7 +306,7 @@ static void cause(struct trial *trial, size_t incident, struct trial_pool *pool)
             trial->has_account ? "account" : rig_user(trial->miners[roll(trial, MINERS)].rig);
     } else if (incident == INCIDENT_HANGS_UP_OFTEN) {
         settings->lifetime_ms = 12 * SECOND;
-        foreign_pool_hang_up(pool->actor, NULL, 0);
+        foreign_pool_hang_up(pool->actor, nullptr, 0);
     } else if (incident == INCIDENT_DIFFICULTY) {
         settings->difficulty = POOL_DIFFICULTY * (1 << roll(trial, DOUBLINGS + 1));
         foreign_pool_send_job(pool->actor, false);

@@ -46,8 +46,8 @@ WORLD_TEST(miners_of_each_protocol_leave_and_return_on_their_connections)
     struct foreign_pool *other = add_fall_back(&scene);
     scene_start(&scene);
     struct rig *rigs[] = {scene.rig,
-                          rig_start_with(scene.node, "ana.standard", RIG_V2_STANDARD, NULL),
-                          rig_start_with(scene.node, "ben.extended", RIG_V2_EXTENDED, NULL)};
+                          rig_start_with(scene.node, "ana.standard", RIG_V2_STANDARD, nullptr),
+                          rig_start_with(scene.node, "ben.extended", RIG_V2_EXTENDED, nullptr)};
 
     coin_daemon_stop(scene.daemon);
     for (size_t i = 0; i < 3; i++)
@@ -322,7 +322,7 @@ WORLD_TEST(refused_name_is_disconnected_and_keeps_no_other_miner_from_the_pool)
     world_until(world, !rig_is_connected(scene.rig), SECOND); // so that it uses its backup pool
     assert_mines_for(world, rig_start(scene.node, "ben.rig"), other);
 
-    foreign_pool_settings(other)->refused_user = NULL;
+    foreign_pool_settings(other)->refused_user = nullptr;
     world_advance(world, 125 * SECOND);
     assert_miners_are_served_again(&scene, other);
 }

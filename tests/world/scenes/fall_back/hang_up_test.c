@@ -76,10 +76,10 @@ WORLD_TEST(pool_that_hangs_up_on_each_login_in_turn_is_suspended)
     for (int i = 0; i < 8; i++) {
         struct rig_options options = {.name = world_text(world, "owner%d.rig", i)};
         add_rig(&stage, options);
-        foreign_pool_hang_up(stage.pool, NULL, 4 * SECOND);
+        foreign_pool_hang_up(stage.pool, nullptr, 4 * SECOND);
         world_advance(world, 2400);
     }
-    hang_up_for_minutes(&stage, NULL);
+    hang_up_for_minutes(&stage, nullptr);
     assert_int_equal(shoal_logged(stage.node, SUSPENDED), 1);
 }
 
@@ -102,7 +102,7 @@ WORLD_TEST(useful_connection_between_brief_ones_prevents_a_suspension)
         send_share(rig);
         world_advance(world, (i % 2 == 0 ? 5 : 25) * SECOND);
         size_t jobs = shoal_logged(stage.node, "connected to fall-back pool");
-        foreign_pool_hang_up(stage.pool, NULL, 0);
+        foreign_pool_hang_up(stage.pool, nullptr, 0);
         world_until(world, shoal_logged(stage.node, "connected to fall-back pool") > jobs,
                     3 * MINUTE);
         world_advance(world, SECOND);
@@ -117,7 +117,7 @@ static void mine(const struct stage *stage, struct rig *const rigs[2], int64_t s
                  int64_t span_ms)
 {
     for (int64_t ms = 0; ms < span_ms; ms += step_ms) {
-        for (size_t i = 0; i < 2 && rigs[i] != NULL; i++) {
+        for (size_t i = 0; i < 2 && rigs[i] != nullptr; i++) {
             if (rig_has_job(rigs[i])) {
                 const struct rig_share share = rig_find_difficulty(rigs[i], DIFFICULTY);
                 (void)rig_send(rigs[i], &share);
@@ -168,7 +168,7 @@ WORLD_TEST(miner_whose_shares_the_only_pool_drops_is_released_for_longer_each_ti
         assert_int_equal(foreign_pool_counts(stage.pool).connections, before);
     }
     assert_int_equal(inbox_count(hook, "\"solved\""), 0);
-    foreign_pool_settings(stage.pool)->dropped_user = NULL;
+    foreign_pool_settings(stage.pool)->dropped_user = nullptr;
     mine(&stage, rigs, 10 * SECOND, 4 * MINUTE);
     assert_true(foreign_pool_credited(stage.pool, rig_user(rigs[1])) > 0);
     assert_int_equal(shoal_logged(stage.node, SUSPENDED), 0);
@@ -183,7 +183,7 @@ WORLD_TEST(pool_that_hangs_up_every_few_seconds_gets_the_work)
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         const struct stage stage = begin_with_many_shares(world = world_begin_again(world));
         foreign_pool_settings(stage.pool)->lifetime_ms = cases[i].lifetime_ms;
-        struct rig *rigs[] = {add_rig(&stage, (struct rig_options){.name = "ana.rig"}), NULL};
+        struct rig *rigs[] = {add_rig(&stage, (struct rig_options){.name = "ana.rig"}), nullptr};
         mine(&stage, rigs, cases[i].share_ms, 100 * cases[i].share_ms);
         assert_in_range(foreign_pool_counts(stage.pool).accepted, 95, 100);
         assert_true(foreign_pool_counts(stage.pool).connections > 10);
@@ -194,13 +194,13 @@ WORLD_TEST(pool_that_hangs_up_every_few_seconds_gets_the_work)
 WORLD_TEST(pool_that_hangs_up_after_each_share_gets_one_connection_a_second)
 {
     const struct stage stage = begin_with_many_shares(world);
-    struct rig *rigs[] = {add_rig(&stage, (struct rig_options){.name = "ana.rig"}), NULL};
+    struct rig *rigs[] = {add_rig(&stage, (struct rig_options){.name = "ana.rig"}), nullptr};
     int64_t began_ms = world_elapsed(world);
     while (world_elapsed(world) - began_ms < 20 * SECOND) {
         size_t before = foreign_pool_counts(stage.pool).accepted;
         mine(&stage, rigs, 100, 100);
         if (foreign_pool_counts(stage.pool).accepted > before)
-            foreign_pool_hang_up(stage.pool, NULL, 0);
+            foreign_pool_hang_up(stage.pool, nullptr, 0);
     }
     assert_in_range(foreign_pool_counts(stage.pool).connections, 15, 22);
 }
@@ -209,7 +209,7 @@ WORLD_TEST(pool_that_hangs_up_after_each_share_gets_one_connection_a_second)
 WORLD_TEST(pool_that_redirects_in_place_of_an_answer_is_suspended)
 {
     const struct stage stage = begin_with_many_shares(world);
-    struct rig *rigs[] = {add_rig(&stage, (struct rig_options){.name = "ana.rig"}), NULL};
+    struct rig *rigs[] = {add_rig(&stage, (struct rig_options){.name = "ana.rig"}), nullptr};
     foreign_pool_settings(stage.pool)->fault = FOREIGN_MUTE;
     for (int i = 0; i < 14; i++) {
         mine(&stage, rigs, 12 * SECOND, 12 * SECOND);

@@ -32,7 +32,7 @@ static struct stage begin(struct world *world, const char *configuration)
 
 static struct rig *add_miner(const struct stage *stage, struct rig_options options)
 {
-    options.name = options.name != NULL ? options.name : "ana.rig";
+    options.name = options.name != nullptr ? options.name : "ana.rig";
     struct rig *rig = rig_new(stage->node, &options);
     assert_true(rig_connect(rig));
     world_advance(stage->world, SECOND);

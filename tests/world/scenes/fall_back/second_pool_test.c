@@ -54,7 +54,7 @@ WORLD_TEST(wait_for_a_job_after_each_hang_up_counts_as_lost_work)
         int64_t age_ms = foreign_pool_login_age_ms(stage.first);
         if (settings->fault == FOREIGN_WORKS && age_ms >= 26 * SECOND) {
             settings->fault = FOREIGN_SILENT;
-            foreign_pool_hang_up(stage.first, NULL, 0);
+            foreign_pool_hang_up(stage.first, nullptr, 0);
         } else if (settings->fault == FOREIGN_SILENT && age_ms >= 15 * SECOND) {
             settings->fault = FOREIGN_WORKS;
             foreign_pool_send_job(stage.first, false);
@@ -87,9 +87,9 @@ WORLD_TEST(short_refusal_does_not_last_as_long_as_a_suspension_elsewhere)
     foreign_pool_settings(stage.first)->dropped_user = rig_user(ben);
     mine_both(&stage, ben, 2 * MINUTE);
     assert_true(rig_works_on(ben, foreign_pool_tip(stage.second)));
-    foreign_pool_settings(stage.first)->dropped_user = NULL;
+    foreign_pool_settings(stage.first)->dropped_user = nullptr;
     foreign_pool_settings(stage.second)->fault = FOREIGN_REFUSES;
-    foreign_pool_hang_up(stage.second, NULL, 0);
+    foreign_pool_hang_up(stage.second, nullptr, 0);
     mine_both(&stage, ben, 10 * SECOND);
     foreign_pool_settings(stage.second)->fault = FOREIGN_WORKS;
     mine_both(&stage, ben, 3 * MINUTE);

@@ -118,8 +118,8 @@ static void finish_second(struct rig *rig, const struct client_task *task)
 
 #define SECONDS (5 * 3600)
 
-// Each side gets a block every ten minutes. `other` is the daemon of the other side; NULL: that is
-// the model pool. Returns the shares of the node's own jobs that the miner has sent.
+// Each side gets a block every ten minutes. `other` is the daemon of the other side; nullptr: that
+// is the model pool. Returns the shares of the node's own jobs that the miner has sent.
 static int64_t mine_five_hours(const struct stage *stage, struct rig *rig,
                                struct coin_daemon *other)
 {
@@ -131,9 +131,9 @@ static int64_t mine_five_hours(const struct stage *stage, struct rig *rig,
         world_advance(stage->world, SECOND / 2);
         if (has_block)
             coin_daemon_mine(stage->scene.daemon, 1);
-        if (has_block && other != NULL)
+        if (has_block && other != nullptr)
             coin_daemon_mine(other, 1);
-        if (has_block && other == NULL)
+        if (has_block && other == nullptr)
             foreign_pool_send_job(stage->pool, true);
         world_advance(stage->world, SECOND / 2);
         finish_second(rig, &task);
@@ -173,7 +173,7 @@ WORLD_TEST(model_pool_has_ninety_percent_of_five_hours)
     scene_await_work(stage.node);
     struct rig *rig =
         add_miner(stage.node, (struct rig_options){.name = "ana.rig", .keeps_extranonce = true});
-    int64_t here = mine_five_hours(&stage, rig, NULL);
+    int64_t here = mine_five_hours(&stage, rig, nullptr);
     assert_ninety_and_ten(&stage, rig, here,
                           (int64_t)foreign_pool_credited(stage.pool, rig_user(rig)));
     assert_int_equal(foreign_pool_counts(stage.pool).connections, 1);
@@ -229,8 +229,8 @@ WORLD_TEST(shares_under_way_reach_both_sides_with_each_protocol)
 {
     struct stage stage = begin(world, "");
     struct rig *rigs[] = {stage.scene.rig,
-                          rig_start_with(stage.node, "ben.standard", RIG_V2_STANDARD, NULL),
-                          rig_start_with(stage.node, "cat.extended", RIG_V2_EXTENDED, NULL)};
+                          rig_start_with(stage.node, "ben.standard", RIG_V2_STANDARD, nullptr),
+                          rig_start_with(stage.node, "cat.extended", RIG_V2_EXTENDED, nullptr)};
     for (size_t i = 0; i < 3; i++) {
         await_slice(&stage, rigs[i], true);
         world_advance(world, 55 * SECOND);

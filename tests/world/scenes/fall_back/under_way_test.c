@@ -57,8 +57,8 @@ WORLD_TEST(own_shares_of_each_protocol_reach_the_share_chain_after_the_move)
     struct outage outage = prepare(world);
     struct shoal *node = outage.scene.node;
     struct rig *rigs[] = {outage.scene.rig,
-                          rig_start_with(node, "ana.standard", RIG_V2_STANDARD, NULL),
-                          rig_start_with(node, "ben.extended", RIG_V2_EXTENDED, NULL)};
+                          rig_start_with(node, "ana.standard", RIG_V2_STANDARD, nullptr),
+                          rig_start_with(node, "ben.extended", RIG_V2_EXTENDED, nullptr)};
     struct rig_share links[3];
     for (size_t i = 0; i < 3; i++)
         links[i] = rig_find(rigs[i], SHARE_LINK);
@@ -78,8 +78,8 @@ WORLD_TEST(shares_of_each_protocol_reach_their_pool_after_the_return)
     struct outage outage = begin(world);
     struct shoal *node = outage.scene.node;
     struct rig *rigs[] = {outage.scene.rig,
-                          rig_start_with(node, "ana.standard", RIG_V2_STANDARD, NULL),
-                          rig_start_with(node, "ben.extended", RIG_V2_EXTENDED, NULL)};
+                          rig_start_with(node, "ana.standard", RIG_V2_STANDARD, nullptr),
+                          rig_start_with(node, "ben.extended", RIG_V2_EXTENDED, nullptr)};
     coin_daemon_start(outage.scene.daemon);
     scene_await_work(node);
     world_advance(world, 4 * MINUTE + 30 * SECOND);

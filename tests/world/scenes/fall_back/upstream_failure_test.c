@@ -16,8 +16,8 @@ struct stage {
 static struct rig *connect_miner(const struct stage *stage, const char *name, const char *password)
 {
     struct rig *rig = rig_new(
-        stage->node,
-        &(struct rig_options){.name = name, .password = password, .has_vardiff = password == NULL});
+        stage->node, &(struct rig_options){
+                         .name = name, .password = password, .has_vardiff = password == nullptr});
     assert_true(rig_connect(rig));
     return rig;
 }
@@ -39,7 +39,7 @@ static struct stage begin(struct world *world, const char *configuration)
     coin_daemon_stop(scene.daemon);
     shoal_configure(stage.node, "%s", configuration);
     shoal_start(stage.node);
-    stage.ana = connect_miner(&stage, "ana.rig", NULL);
+    stage.ana = connect_miner(&stage, "ana.rig", nullptr);
     world_until(world, works_for(stage.ana, stage.first), MINUTE);
     return stage;
 }
@@ -69,8 +69,8 @@ static void assert_fault_of_new_connections_spares_the_pool(struct world *world,
 {
     struct stage stage = begin(world, TWO_POOLS);
     stage.settings->fault = fault;
-    connect_miner(&stage, "ben.rig", NULL);
-    connect_miner(&stage, "cho.rig", NULL);
+    connect_miner(&stage, "ben.rig", nullptr);
+    connect_miner(&stage, "cho.rig", nullptr);
     world_advance(world, 22 * SECOND);
     assert_true(shoal_logged(stage.node, FAILED) > 0);
     assert_true(works_for(stage.ana, stage.first));
@@ -91,7 +91,7 @@ WORLD_TEST(closed_connections_do_not_fail_a_pool_that_serves_another_one)
 WORLD_TEST(accepted_share_makes_up_for_an_unanswered_one)
 {
     struct stage stage = begin(world, TWO_POOLS);
-    struct rig *ben = connect_miner(&stage, "ben.rig", NULL);
+    struct rig *ben = connect_miner(&stage, "ben.rig", nullptr);
     world_advance(world, SECOND);
     foreign_pool_send_reconnect(stage.first, "[]"); // a redirection that leads to work is harmless
     world_advance(world, SECOND);
@@ -167,7 +167,7 @@ WORLD_TEST(pool_that_hangs_up_on_further_logins_only_is_not_suspended)
 {
     struct stage stage = begin(world, "upstream-url = first:3333");
     stage.settings->fault = FOREIGN_CLOSES;
-    struct rig *ben = connect_miner(&stage, "ben.rig", NULL);
+    struct rig *ben = connect_miner(&stage, "ben.rig", nullptr);
     world_advance(world, 10 * MINUTE);
     assert_true(works_for(stage.ana, stage.first) && !rig_is_connected(ben));
     assert_false(is_suspended(&stage));
@@ -205,7 +205,7 @@ WORLD_TEST(failed_redirection_of_one_login_fails_the_pool_for_all)
 {
     struct stage stage = begin(world, TWO_POOLS);
     stage.settings->reconnect = "[\"\",1]";
-    connect_miner(&stage, "ben.rig", NULL);
+    connect_miner(&stage, "ben.rig", nullptr);
     world_until(world, works_for(stage.ana, stage.second), 5 * SECOND);
 }
 
@@ -252,7 +252,7 @@ static void assert_refused_miner_asks_once(struct world *world, const char *conf
 
 WORLD_TEST(refused_miner_without_options_asks_once)
 {
-    assert_refused_miner_asks_once(world, TWO_POOLS, NULL);
+    assert_refused_miner_asks_once(world, TWO_POOLS, nullptr);
 }
 
 WORLD_TEST(refused_miner_with_a_configured_password_asks_once)
@@ -281,7 +281,7 @@ WORLD_TEST(logins_return_to_the_preferred_pool_one_after_the_other)
 {
     struct stage stage = begin(world, TWO_POOLS);
     for (int i = 1; i < 8; i++)
-        connect_miner(&stage, world_text(world, "ben.rig%d", i), NULL);
+        connect_miner(&stage, world_text(world, "ben.rig%d", i), nullptr);
     foreign_pool_stop(stage.first);
     world_until(world, foreign_pool_counts(stage.second).open == 8, MINUTE);
     foreign_pool_start(stage.first);
@@ -327,7 +327,7 @@ WORLD_TEST(pool_that_has_refused_a_name_is_asked_again_after_two_minutes)
 WORLD_TEST(one_login_looks_for_a_working_pool_on_behalf_of_all)
 {
     struct stage stage = begin(world, "upstream-url = first:3333");
-    connect_miner(&stage, "ben.rig", NULL);
+    connect_miner(&stage, "ben.rig", nullptr);
     foreign_pool_stop(stage.first);
     world_until(world, !rig_is_connected(stage.ana), 2 * MINUTE);
     world_advance(world, MINUTE);
@@ -363,7 +363,7 @@ WORLD_TEST(new_login_takes_the_next_pool_if_the_first_keeps_only_its_old_connect
 {
     struct stage stage = begin(world, TWO_POOLS);
     stage.settings->fault = FOREIGN_HANGS;
-    struct rig *ben = connect_miner(&stage, "ben.rig", NULL);
+    struct rig *ben = connect_miner(&stage, "ben.rig", nullptr);
     world_until(world, works_for(ben, stage.second), 30 * SECOND);
     assert_true(works_for(stage.ana, stage.first));
     stage.settings->fault = FOREIGN_WORKS;
@@ -375,7 +375,7 @@ WORLD_TEST(new_login_tries_the_first_pool_again_if_the_next_does_not_suit)
     struct stage stage = begin(world, TWO_POOLS);
     stage.settings->fault = FOREIGN_HANGS;
     foreign_pool_settings(stage.second)->version_mask = 0;
-    struct rig *ben = connect_miner(&stage, "ben.rig", NULL);
+    struct rig *ben = connect_miner(&stage, "ben.rig", nullptr);
     world_advance(world, 25 * SECOND);
     stage.settings->fault = FOREIGN_WORKS;
     world_until(world, works_for(ben, stage.first), 15 * SECOND);

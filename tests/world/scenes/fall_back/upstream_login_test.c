@@ -32,7 +32,7 @@ static struct stage begin(struct world *world)
 
 static struct rig *connect_rig(struct shoal *node, struct rig_options options)
 {
-    options.name = options.name != NULL ? options.name : "ana.rig";
+    options.name = options.name != nullptr ? options.name : "ana.rig";
     struct rig *rig = rig_new(node, &options);
     assert_true(rig_connect(rig));
     return rig;
@@ -466,7 +466,7 @@ WORLD_TEST(each_miner_logs_in_with_its_own_options)
     struct stage stage = begin(world);
     shoal_configure(stage.node, "upstream-user = account");
     shoal_reload(stage.node);
-    stage.settings->habits.pays = NULL;
+    stage.settings->habits.pays = nullptr;
     for (size_t i = 0; i < 4; i++) {
         struct rig *rig = connect_rig(
             stage.node, (struct rig_options){.password = passwords[i][0], .has_vardiff = i == 0});
@@ -495,7 +495,7 @@ WORLD_TEST(miner_of_two_coins_works_for_a_pool_of_one_coin)
 {
     struct scene scene = scene_prepare_merged(world), single = scene;
     struct pool_error error;
-    single.aux_daemon = NULL;
+    single.aux_daemon = nullptr;
     single.pool = coin_daemon_pool(scene.daemon);
     assert_true(pool_finish(&single.pool, &error));
     struct shoal *server = scene_add_node(&single, "server");
@@ -512,7 +512,7 @@ WORLD_TEST(configured_password_is_reloaded_and_never_shown)
 {
     struct stage stage = begin(world);
     foreign_pool_stop(stage.second);
-    stage.settings->habits.pays = NULL;
+    stage.settings->habits.pays = nullptr;
     stage.settings->password = "swordfish,rig,doge=none";
     shoal_configure(stage.node, "upstream-user = account\nupstream-password = hunter2");
     shoal_reload(stage.node);
@@ -561,7 +561,7 @@ WORLD_TEST(status_warns_while_no_job_of_the_pool_has_paid_the_address)
 {
     struct stage stage = begin(world);
     for (int pays = 1; pays >= 0; pays--) {
-        stage.settings->habits.pays = pays ? shoal_pool(stage.node)->chain : NULL;
+        stage.settings->habits.pays = pays ? shoal_pool(stage.node)->chain : nullptr;
         const struct rig_options options = {.name = pays ? "ana.rig" : "ben.rig"};
         assert_mines_for(world, connect_rig(stage.node, options), stage.first);
         assert_int_equal(
@@ -593,7 +593,7 @@ WORLD_TEST_V1(guests_and_a_list_with_the_own_pool_keep_the_low_limit, "guests us
 WORLD_TEST(workers_keep_their_names_up_to_a_limit_that_is_told)
 {
     struct stage stage = begin(world);
-    stage.settings->habits.pays = NULL;
+    stage.settings->habits.pays = nullptr;
     shoal_configure(stage.node, "upstream-user = account.{worker}");
     shoal_reload(stage.node);
     for (size_t count = 1; count <= 514; count++) {

@@ -21,7 +21,7 @@ struct site {
 
 static struct site begin(struct scene scene, const char *settings)
 {
-    bool is_aux = scene.aux_daemon != NULL;
+    bool is_aux = scene.aux_daemon != nullptr;
     struct site site = {.scene = scene, .hook = inbox_new(scene.world, "hook")};
     shoal_configure(scene.node, "lend-templates = 1");
     scene_start(&site.scene);
@@ -40,7 +40,7 @@ static struct site begin(struct scene scene, const char *settings)
 static void grow(const struct site *site, unsigned blocks)
 {
     const struct scene *scene = &site->scene;
-    coin_daemon_mine(scene->aux_daemon != NULL ? scene->aux_daemon : scene->daemon, blocks);
+    coin_daemon_mine(scene->aux_daemon != nullptr ? scene->aux_daemon : scene->daemon, blocks);
     world_advance(scene->world, 2 * SECOND);
     rig_submit(scene->rig,
                strcmp(scene->pool.chain->name, COIN_DAEMON_CASH) == 0 ? SHARE_BLOCK : SHARE_LINK);
@@ -53,8 +53,9 @@ static bool has_reason(struct shoal *node, const char *code)
 
 static bool is_behind(const struct site *site)
 {
-    return truth_at(shoal_ask(site->node, "status"),
-                    site->scene.aux_daemon != NULL ? "choice.is_aux_behind" : "choice.is_behind");
+    return truth_at(shoal_ask(site->node, "status"), site->scene.aux_daemon != nullptr
+                                                         ? "choice.is_aux_behind"
+                                                         : "choice.is_behind");
 }
 
 static void stall(const struct site *site)
@@ -63,7 +64,7 @@ static void stall(const struct site *site)
     grow(site, 1);
     coin_daemon_isolate(site->daemon, true);
     grow(site, 2);
-    world_advance(world, (site->scene.aux_daemon != NULL ? 20 : 10) * MINUTE - 10 * SECOND);
+    world_advance(world, (site->scene.aux_daemon != nullptr ? 20 : 10) * MINUTE - 10 * SECOND);
     assert_false(is_behind(site));
     world_until(world, is_behind(site), 20 * SECOND);
 }

@@ -26,7 +26,7 @@ struct site {
 static struct scene prepare_litecoin(struct world *world)
 {
     struct scene scene = {.world = world, .daemon = coin_daemon_new(world, "daemon", "litecoin")};
-    coin_daemon_set_version(scene.daemon, 220000, NULL);
+    coin_daemon_set_version(scene.daemon, 220000, nullptr);
     scene.pool = coin_daemon_pool(scene.daemon);
     scene.node = scene_add_node(&scene, "node");
     shoal_give_identity(scene.node);
@@ -47,7 +47,7 @@ static struct site prepare(struct world *world, enum mined mined, enum spare spa
     } else if (spare == SECOND_DAEMON) {
         const char *key = mined == DOGECOIN ? "aux-daemon" : "daemon";
         site.second = coin_daemon_new(world, "second", chains[mined]);
-        coin_daemon_set_version(site.second, 220000, NULL);
+        coin_daemon_set_version(site.second, 220000, nullptr);
         shoal_configure(site.scene.node, "%s = %s\n%s = %s", key, coin_daemon_url(site.first), key,
                         coin_daemon_url(site.second));
     }
@@ -123,7 +123,8 @@ static void assert_recovers(const struct site *site)
         assert_true(rig_connect(site->scene.rig));
     struct json_value daemons =
         value_at(status_of(site), site->mined == DOGECOIN ? "aux_daemons" : "daemons");
-    if (site->second != NULL && integer_at(daemons, "ready") == 1) // the test has stopped the spare
+    if (site->second != nullptr &&
+        integer_at(daemons, "ready") == 1) // the test has stopped the spare
         assert_status_says(site, coin_daemon_url(site->second));
     else
         assert_false(has_banner(site));
@@ -141,26 +142,26 @@ static void assert_recovers(const struct site *site)
 static void pause_after_a_block(struct site *site)
 {
     struct world *world = site->scene.world;
-    if (site->second != NULL)
+    if (site->second != nullptr)
         coin_daemon_connect(site->first, site->second);
     coin_daemon_mine(site->first, 1);
     world_advance(world, AT_ONCE_MS);
-    coin_daemon_break(site->first, FAULT_SLOW, NULL);
+    coin_daemon_break(site->first, FAULT_SLOW, nullptr);
     world_advance(world, 30 * SECOND);
-    if (site->second != NULL) {
+    if (site->second != nullptr) {
         coin_daemon_mine(site->second, 1);
         world_advance(world, AT_ONCE_MS);
         assert_true(works_on_tip(site, site->second));
     } else {
         assert_status_says(site, coin_daemon_url(site->first));
-        if (site->other != NULL)
+        if (site->other != nullptr)
             assert_is_at_fall_back(site);
         else
             assert_true(works_on_tip(site, site->first));
     }
     world_advance(world, 30 * SECOND);
-    coin_daemon_break(site->first, FAULT_OFF, NULL);
-    if (site->second != NULL) { // it is needed again only when the second one fails
+    coin_daemon_break(site->first, FAULT_OFF, nullptr);
+    if (site->second != nullptr) { // it is needed again only when the second one fails
         world_advance(world, 10 * SECOND);
         coin_daemon_stop(site->second);
     }
@@ -185,19 +186,19 @@ WORLD_TEST(pause_of_a_minute_leads_to_the_second_daemon)
 static void slow_templates(struct site *site)
 {
     struct world *world = site->scene.world;
-    if (site->second != NULL)
+    if (site->second != nullptr)
         coin_daemon_connect(site->first, site->second);
     coin_daemon_set_slow(site->first, TEMPLATE_MS, 0);
     for (int i = 0; i < 4; i++) {
         coin_daemon_mine(site->first, 1);
-        if (site->second != NULL)
+        if (site->second != nullptr)
             world_until(world, works_on_tip(site, site->second), i == 0 ? 16 * SECOND : AT_ONCE_MS);
-        else if (site->other == NULL) // a template of the block before may be under way
+        else if (site->other == nullptr) // a template of the block before may be under way
             world_until(world, works_on_tip(site, site->first), 2 * TEMPLATE_MS + 3 * SECOND);
         world_advance(world, 47 * SECOND);
-        if (site->other != NULL)
+        if (site->other != nullptr)
             assert_is_at_fall_back(site);
-        if (site->second == NULL)
+        if (site->second == nullptr)
             assert_status_says(site, "is slow");
     }
     assert_contains(text_at(first_daemon(site), "error"), "is slow");
@@ -207,7 +208,7 @@ static void slow_templates(struct site *site)
     assert_true(rig_is_connected(site->scene.rig));
 
     coin_daemon_set_slow(site->first, 0, 0);
-    if (site->second != NULL) {
+    if (site->second != nullptr) {
         assert_false(has_banner(site));
         world_advance(world, HOUR);
     }
@@ -257,7 +258,7 @@ WORLD_TEST(one_late_template_causes_no_notification)
     coin_daemon_break(site.first, FAULT_SLOW, "getblocktemplate");
     coin_daemon_mine(site.first, 1);
     world_advance(world, TEMPLATE_MS);
-    coin_daemon_break(site.first, FAULT_OFF, NULL);
+    coin_daemon_break(site.first, FAULT_OFF, nullptr);
     world_advance(world, 3 * MINUTE);
     assert_int_equal(shoal_logged(site.scene.node, "coin daemon is slow"), 1);
     assert_int_equal(inbox_count(hook, "daemon_slow"), 0);
@@ -275,7 +276,7 @@ WORLD_TEST(daemon_that_stays_slow_is_asked_for_fewer_templates)
 WORLD_TEST(slow_daemon_is_an_error_while_miners_have_no_work)
 {
     struct site site = begin(world, LITECOIN, NO_SPARE);
-    coin_daemon_break(site.first, FAULT_HANG, NULL);
+    coin_daemon_break(site.first, FAULT_HANG, nullptr);
     world_advance(world, 30 * SECOND);
     assert_string_equal(text_at(status_of(&site), "banner.level"), "warning");
     world_until(world, !rig_is_connected(site.scene.rig), 35 * SECOND);
@@ -368,10 +369,10 @@ WORLD_TEST(late_template_is_not_taken_for_one_that_ignores_the_tip)
 WORLD_TEST(daemon_that_hangs_during_a_template_fails_in_the_end)
 {
     struct site site = begin(world, LITECOIN, NO_SPARE);
-    coin_daemon_break(site.first, FAULT_HANG, NULL);
+    coin_daemon_break(site.first, FAULT_HANG, nullptr);
     world_until(world, is_first(&site, "down"), 80 * SECOND);
     assert_status_says(&site, "No answer from");
-    coin_daemon_break(site.first, FAULT_OFF, NULL);
+    coin_daemon_break(site.first, FAULT_OFF, nullptr);
     assert_recovers(&site);
 }
 
@@ -394,7 +395,7 @@ static void fall_behind(struct site *site)
     world_advance(world, 20 * SECOND);
     assert_true(is_first(site, "syncing"));
     assert_contains(text_at(first_daemon(site), "error"), "100 blocks behind");
-    if (site->second != NULL) {
+    if (site->second != nullptr) {
         coin_daemon_connect(site->first, site->second);
         coin_daemon_mine(site->second, 1);
         world_advance(world, AT_ONCE_MS);
@@ -404,7 +405,7 @@ static void fall_behind(struct site *site)
         assert_contains(shoal_run(site->scene.node, "status"), "100 blocks behind");
         assert_false(works_on_tip(site, site->first));
     }
-    if (site->other != NULL)
+    if (site->other != nullptr)
         assert_is_at_fall_back(site);
     coin_daemon_set_headers(site->first, 0);
     coin_daemon_mine(site->first, 1);
@@ -541,7 +542,7 @@ static void lose_blocks(struct site *site)
     assert_int_equal(shoal_logged(site->scene.node, "not on the best chain"), 0);
     assert_int_equal(inbox_count(hook, "orphan"), 0);
 
-    coin_daemon_break(empty, FAULT_OFF, NULL);
+    coin_daemon_break(empty, FAULT_OFF, nullptr);
     world_until(world, coin_daemon_height(empty) == coin_daemon_height(site->first), MINUTE);
     coin_daemon_reorganise(empty, 1);
     world_until(world, payments_of(site) == 1, MINUTE);
@@ -599,7 +600,7 @@ WORLD_TEST(status_shows_the_progress_of_fetching_headers)
     assert_false(truth_at(chain, "may_mint"));
     assert_true(json_is_text(value_at(chain, "problem")));
 
-    coin_daemon_break(site.scene.daemon, FAULT_OFF, NULL);
+    coin_daemon_break(site.scene.daemon, FAULT_OFF, nullptr);
     scene_await_work(site.scene.node);
     assert_false(has_banner(&site));
     assert_true(truth_at(shoal_ask(site.scene.node, "chain"), "may_mint"));

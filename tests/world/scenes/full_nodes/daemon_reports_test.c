@@ -93,7 +93,7 @@ static void assert_reported(const struct scene *scene, bool is_aux, enum fault_k
         assert_int_equal(shoal_try(scene->node, "status --check").status, 1);
         world_advance(scene->world, 4 * SECOND);
     }
-    coin_daemon_break(daemon, FAULT_OFF, NULL);
+    coin_daemon_break(daemon, FAULT_OFF, nullptr);
     world_until(scene->world, !has_banner(scene->node), MINUTE);
 }
 
@@ -102,8 +102,8 @@ WORLD_TEST(daemons_of_both_chains_are_reported_alike_for_as_long_as_they_fail)
     inbox_new(world, "hook"); // a receiver that fails would be a problem, too
     struct scene scene = begin_merged(world);
     for (int is_aux = 0; is_aux <= 1; is_aux++) {
-        assert_reported(&scene, is_aux, FAULT_HANG, NULL, 16 * SECOND);
-        assert_reported(&scene, is_aux, FAULT_WARMUP, NULL, 6 * SECOND);
+        assert_reported(&scene, is_aux, FAULT_HANG, nullptr, 16 * SECOND);
+        assert_reported(&scene, is_aux, FAULT_WARMUP, nullptr, 6 * SECOND);
         assert_reported(&scene, is_aux, FAULT_ERROR500, "getblocktemplate", 31 * SECOND);
         assert_reported(&scene, is_aux, FAULT_HANG, "getblocktemplate", 41 * SECOND);
     }
@@ -116,12 +116,12 @@ WORLD_TEST(daemon_that_passes_its_probes_is_failing_until_it_sends_a_template)
     const struct lasting lasting = briefly(&scene, hook);
     coin_daemon_break(scene.daemon, FAULT_HANG, "getblocktemplate");
     lasting_keep("daemon", &lasting);
-    coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
+    coin_daemon_break(scene.daemon, FAULT_OFF, nullptr);
     lasting_end("daemon", &lasting);
 
     coin_daemon_break(scene.aux_daemon, FAULT_HANG, "getblocktemplate");
     lasting_keep("aux_daemon", &lasting);
-    coin_daemon_break(scene.aux_daemon, FAULT_OFF, NULL);
+    coin_daemon_break(scene.aux_daemon, FAULT_OFF, nullptr);
     lasting_end("aux_daemon", &lasting);
 }
 
@@ -154,7 +154,7 @@ WORLD_TEST(fetch_of_headers_is_reported_until_the_node_has_them)
     world_until(world, integer_at(shoal_ask(scene.node, "daemons"), "headers_wanted") > 0, MINUTE);
     coin_daemon_break(scene.daemon, FAULT_SLOW, "getblockheader");
     lasting_keep("headers", &lasting);
-    coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
+    coin_daemon_break(scene.daemon, FAULT_OFF, nullptr);
     lasting_end("headers", &lasting);
 }
 
@@ -181,19 +181,19 @@ WORLD_TEST(refusals_of_test_blocks_last_until_each_daemon_accepts_one)
     const struct lasting lasting = briefly(&scene, hook);
     shoal_configure(scene.node, "notify-away = 1\nnotify = http://hook/\ndaemon = %s\ndaemon = %s",
                     coin_daemon_url(scene.daemon), coin_daemon_url(second));
-    coin_daemon_break(scene.daemon, FAULT_OVERPAY, NULL);
+    coin_daemon_break(scene.daemon, FAULT_OVERPAY, nullptr);
     scene_start(&scene);
     world_until(world, inbox_count(hook, "daemon_refuses") == 1, 2 * MINUTE);
     world_advance(world, MINUTE);
-    coin_daemon_break(second, FAULT_OVERPAY, NULL);
+    coin_daemon_break(second, FAULT_OVERPAY, nullptr);
     assert_true(shoal_upgrade(scene.node)); // checks both again
     lasting_keep("work_refused", &lasting);
     assert_int_equal(inbox_count(hook, "\"event\":\"solved\""), 0);
-    coin_daemon_break(second, FAULT_OFF, NULL);
+    coin_daemon_break(second, FAULT_OFF, nullptr);
     lasting_end("work_refused", &lasting);
 
     lasting_keep("daemon_refuses", &lasting);
-    coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
+    coin_daemon_break(scene.daemon, FAULT_OFF, nullptr);
     lasting_end("daemon_refuses", &lasting);
 }
 
@@ -297,7 +297,7 @@ WORLD_TEST(warnings_of_a_daemon_are_shown_also_beside_a_worse_problem)
     lasting_keep("daemon_warning", &lasting);
     restart_without(&scene, scene.daemon);
     world_advance(world, 20 * SECOND);
-    coin_daemon_set_warning(scene.daemon, NULL);
+    coin_daemon_set_warning(scene.daemon, nullptr);
     lasting_end("daemon_warning", &lasting);
 }
 
@@ -309,7 +309,7 @@ WORLD_TEST(earlier_warning_does_not_hide_why_the_daemon_has_stopped)
     scene_start(&scene);
     coin_daemon_set_warning(scene.daemon, "Disk space is low!");
     world_advance(world, 40 * SECOND);
-    coin_daemon_break(scene.daemon, FAULT_EXPIRED, NULL);
+    coin_daemon_break(scene.daemon, FAULT_EXPIRED, nullptr);
     world_advance(world, 2 * MINUTE);
     assert_contains(text_at(inbox_messages(hook, "\"code\":\"daemon\""), "0.body.message"),
                     text_at(shoal_ask(scene.node, "daemons"), "daemons.0.error"));
@@ -326,7 +326,7 @@ WORLD_TEST(spare_that_stays_down_does_not_hide_the_next_warning)
     scene_start(&scene);
     coin_daemon_set_warning(scene.daemon, "Disk space is low!");
     world_advance(world, 5 * MINUTE);
-    coin_daemon_set_warning(scene.daemon, NULL);
+    coin_daemon_set_warning(scene.daemon, nullptr);
     world_until(world, inbox_count(hook, "\"event\":\"solved\"") == 1, 70 * MINUTE);
     coin_daemon_set_warning(scene.daemon, "Unknown new rules activated");
     world_until(world, inbox_count(hook, "Unknown new rules") == 1, 20 * MINUTE);

@@ -28,7 +28,7 @@ static void assert_fault_is_handled(struct world *world, enum fault_kind fault, 
 {
     struct scene scene = scene_begin(world);
     int64_t stale_since = world_elapsed(world);
-    coin_daemon_break(scene.daemon, fault, NULL);
+    coin_daemon_break(scene.daemon, fault, nullptr);
     world_until(world, shoal_logged(scene.node, "coin daemon not usable") > 0, 31 * SECOND);
     assert_true(rig_is_connected(scene.rig));
 
@@ -44,7 +44,7 @@ static void assert_fault_is_handled(struct world *world, enum fault_kind fault, 
     struct json_value banner = value_at(shoal_ask(scene.node, "status"), "banner");
     assert_non_null(strcasestr(text_at(banner, "advice"), problem));
 
-    coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
+    coin_daemon_break(scene.daemon, FAULT_OFF, nullptr);
     assert_recovers(&scene);
 }
 
@@ -56,7 +56,7 @@ WORLD_TEST(daemon_hangs)
 WORLD_TEST(daemon_behind_a_firewall_is_not_said_to_hang)
 {
     struct scene scene = scene_prepare(world);
-    world_cut(world, world_host(world, "daemon"), NULL);
+    world_cut(world, world_host(world, "daemon"), nullptr);
     shoal_start(scene.node);
     world_advance(world, 10 * SECOND);
     assert_contains(text_at(shoal_ask(scene.node, "daemons"), "daemons.0.error"), "firewall");
@@ -229,7 +229,7 @@ WORLD_TEST(late_template_does_not_interrupt_the_miners)
     world_advance(world, 2 * SECOND);
     assert_int_equal(rig_job(scene.rig)->branches_count, 0);
 
-    coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
+    coin_daemon_break(scene.daemon, FAULT_OFF, nullptr);
     world_advance(world, SECOND);
     assert_int_equal(rig_interruptions(scene.rig), before + 1);
     rig_submit(scene.rig, SHARE_BLOCK);

@@ -38,7 +38,7 @@ static void assert_told(const struct home *home, const char *day, size_t count)
     for (struct json_value message = json_first(inbox_messages(home->hook, NOTICE));
          json_exists(message); message = json_next(message)) {
         if (json_text_equals(value_at(message, "body.event"), "problem") &&
-            strstr(text_at(message, "body.title"), day) != NULL)
+            strstr(text_at(message, "body.title"), day) != nullptr)
             dated++;
     }
     assert_int_equal(dated, count);
@@ -87,7 +87,7 @@ WORLD_TEST(updated_full_node_gets_an_all_clear_and_no_reminder)
     announce(home.scene.daemon, EXPIRY_S);
     scene_start(&home.scene);
     assert_told(&home, "2027-02-15", 1);
-    coin_daemon_set_warning(home.scene.daemon, NULL);
+    coin_daemon_set_warning(home.scene.daemon, nullptr);
     coin_daemon_set_expiry(home.scene.daemon, EXPIRY_S + 365 * DAY_S);
     assert_told(&home, "", 1);
     assert_int_equal(inbox_count(home.hook, SOLVED), 1);

@@ -86,7 +86,7 @@ static bool has_warning(const struct home *home)
 static void pass(const struct home *home, int64_t ms)
 {
     for (; ms > 0; ms -= LOOK_MS) {
-        if (home->scene.rig != NULL && !rig_is_connected(home->scene.rig))
+        if (home->scene.rig != nullptr && !rig_is_connected(home->scene.rig))
             rig_dial(home->scene.rig);
         world_advance(home->scene.world, LOOK_MS);
     }
@@ -192,7 +192,7 @@ WORLD_TEST(queue_that_other_programs_fill_during_a_flush_is_no_alarm)
     struct shoal *other = scene_add_stranger(&home.scene);
     long_sync_set_trouble(home.sync, SYNC_HANGS);
     coin_daemon_limit_queue(home.daemon, 1);
-    world_cut(world, shoal_host(home.scene.node), NULL);
+    world_cut(world, shoal_host(home.scene.node), nullptr);
     world_advance(world, 6 * SECOND);
     shoal_start(other);
     world_advance(world, SECOND);
@@ -215,10 +215,10 @@ WORLD_TEST(machine_that_vanishes_during_a_flush_is_noticed)
 WORLD_TEST(synced_full_node_that_hangs_keeps_room_in_its_queue)
 {
     struct scene scene = scene_begin(world);
-    coin_daemon_break(scene.daemon, FAULT_SLOW, NULL);
+    coin_daemon_break(scene.daemon, FAULT_SLOW, nullptr);
     world_advance(world, HOUR);
     assert_in_range(coin_daemon_queued(scene.daemon), 1, 19);
-    coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
+    coin_daemon_break(scene.daemon, FAULT_OFF, nullptr);
     world_until(world, json_is_present(value_at(shoal_ask(scene.node, "status"), "job")),
                 6 * SECOND);
 }
@@ -227,9 +227,9 @@ WORLD_TEST(synced_full_node_that_hangs_keeps_room_in_its_queue)
 WORLD_TEST(call_that_is_never_answered_delays_a_recovery_by_ten_minutes_at_most)
 {
     struct scene scene = scene_begin(world);
-    coin_daemon_break(scene.daemon, FAULT_HANG, NULL);
+    coin_daemon_break(scene.daemon, FAULT_HANG, nullptr);
     world_advance(world, 3 * HOUR);
-    coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
+    coin_daemon_break(scene.daemon, FAULT_OFF, nullptr);
     world_until(world, json_is_present(value_at(shoal_ask(scene.node, "status"), "job")),
                 10 * MINUTE + 10 * SECOND);
 }
@@ -240,9 +240,9 @@ WORLD_TEST(call_that_is_never_answered_hides_the_end_of_a_sync_for_an_hour_at_mo
     coin_daemon_set_syncing(scene.daemon, 100);
     shoal_start(scene.node);
     world_advance(world, MINUTE);
-    coin_daemon_break(scene.daemon, FAULT_HANG, NULL);
+    coin_daemon_break(scene.daemon, FAULT_HANG, nullptr);
     world_advance(world, 6 * SECOND);
-    coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
+    coin_daemon_break(scene.daemon, FAULT_OFF, nullptr);
     coin_daemon_set_syncing(scene.daemon, 0);
     world_advance(world, HOUR - 6 * SECOND);
     assert_true(json_is_present(value_at(shoal_ask(scene.node, "status"), "job")));
@@ -253,7 +253,7 @@ WORLD_TEST(full_node_that_has_worked_and_hangs_a_few_blocks_behind_is_down)
     struct home home = {.scene = scene_begin(world)};
     coin_daemon_set_headers(home.scene.daemon, HISTORY + 3);
     world_until(world, is_syncing(&home), 2 * MINUTE);
-    coin_daemon_break(home.scene.daemon, FAULT_SLOW, NULL);
+    coin_daemon_break(home.scene.daemon, FAULT_SLOW, nullptr);
     world_advance(world, 16 * SECOND);
     assert_string_equal(text_at(daemon_of(&home), "state"), "down");
 }

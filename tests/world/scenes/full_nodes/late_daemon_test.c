@@ -173,14 +173,14 @@ WORLD_TEST_V1(late_daemon_with_invalid_templates_stops_the_work_beside_a_loan, O
 {
     struct two_homes homes = begin_late(world, "borrow-templates = 1");
     coin_daemon_set_delay(homes.own.daemon, 20 * SECOND);
-    coin_daemon_break(homes.own.daemon, FAULT_OVERPAY, NULL);
+    coin_daemon_break(homes.own.daemon, FAULT_OVERPAY, nullptr);
     homes_run(&homes, 70 * MINUTE);
     for (int i = 0; i < 60; i++) {
         homes_run(&homes, LOOK_MS);
         assert_string_equal(text_at(shoal_ask(homes.own.node, "status"), "choice.code"),
                             "work_refused");
     }
-    coin_daemon_break(homes.own.daemon, FAULT_OFF, NULL);
+    coin_daemon_break(homes.own.daemon, FAULT_OFF, nullptr);
     homes_run(&homes, 10 * MINUTE);
     assert_true(rig_has_job(homes.own.rig));
 }

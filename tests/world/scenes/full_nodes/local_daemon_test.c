@@ -37,7 +37,7 @@ static const char *renew_cookie(struct world *world, struct coin_daemon *daemon,
 static bool advises(struct shoal *node, const char *text)
 {
     struct json_value banner = value_at(shoal_ask(node, "status"), "banner");
-    return json_is_present(banner) && strstr(text_at(banner, "advice"), text) != NULL;
+    return json_is_present(banner) && strstr(text_at(banner, "advice"), text) != nullptr;
 }
 
 WORLD_TEST(node_finds_a_daemon_that_starts_later_and_its_cookie_file)
@@ -210,7 +210,7 @@ WORLD_TEST(borrower_is_told_that_its_new_daemon_rejects_the_login)
 static bool reports_daemon(struct shoal *node, const char *document, const char *list)
 {
     return strstr(json_as_text(shoal_world(node), value_at(shoal_ask(node, "%s", document), list)),
-                  "\"code\":\"daemon\"") != NULL;
+                  "\"code\":\"daemon\"") != nullptr;
 }
 
 WORLD_TEST(program_that_has_not_shown_the_coin_is_not_the_owners_full_node)
@@ -414,13 +414,13 @@ WORLD_TEST(test_of_a_local_daemon_names_the_setting_that_is_in_the_way)
     assert_contains(test_local_daemon(world, admin), "rpcauth");
 
     renew_cookie(world, daemon, "__cookie__:first");
-    coin_daemon_break(daemon, FAULT_DENIED, NULL);
+    coin_daemon_break(daemon, FAULT_DENIED, nullptr);
     assert_contains(test_local_daemon(world, admin), "rpcwhitelist");
 
     coin_daemon_set_blocks_only(daemon, true);
     coin_daemon_break(daemon, FAULT_DENIED, "getnetworkinfo");
     assert_contains(test_local_daemon(world, admin), "\"problem\":null");
-    coin_daemon_break(daemon, FAULT_OFF, NULL);
+    coin_daemon_break(daemon, FAULT_OFF, nullptr);
     assert_contains(test_local_daemon(world, admin), "blocksonly");
 }
 
@@ -465,12 +465,12 @@ WORLD_TEST(daemon_without_a_url_keeps_its_problems_while_it_is_down)
     for (size_t i = 0; i < 2; i++) {
         struct coin_daemon *daemon = add_local_daemon(world, "devchain");
         coin_daemon_set_blocks_only(daemon, i == 0);
-        coin_daemon_break(daemon, i == 0 ? FAULT_OFF : FAULT_OVERPAY, NULL);
+        coin_daemon_break(daemon, i == 0 ? FAULT_OFF : FAULT_OVERPAY, nullptr);
         const struct lasting lasting = begin_with_found_daemon(world, daemon);
         coin_daemon_stop(daemon);
         lasting_keep(codes[i], &lasting);
         coin_daemon_set_blocks_only(daemon, false);
-        coin_daemon_break(daemon, FAULT_OFF, NULL);
+        coin_daemon_break(daemon, FAULT_OFF, nullptr);
         coin_daemon_start(daemon);
         lasting_end(codes[i], &lasting);
         world = world_begin_again(world);

@@ -217,7 +217,7 @@ WORLD_TEST(node_that_needs_a_lender_never_borrows_from_strangers)
     assert_contains(text_at(status_of(&owner), "banner.text"), "no trusted lender is connected");
     trust(&owner, id_of(owner.scene.node));
     world_until(world, has(&owner, "aux_borrowing.source", "trusted"), MINUTE);
-    world_until(world, strstr(problems_of(&owner), "no_lender") == NULL, MINUTE);
+    world_until(world, strstr(problems_of(&owner), "no_lender") == nullptr, MINUTE);
 }
 
 WORLD_TEST(search_for_a_lender_ends_when_the_owner_gives_up_merged_mining)
@@ -328,7 +328,7 @@ WORLD_TEST(borrower_starts_without_an_error_unless_its_configured_daemon_fails)
     coin_daemon_connect(own, owner.scene.daemon);
     add_daemon(&owner, "daemon", own);
     coin_daemon_stop(own);
-    world_until(world, strstr(shoal_log(owner.node) + log_size, unusable) != NULL, MINUTE);
+    world_until(world, strstr(shoal_log(owner.node) + log_size, unusable) != nullptr, MINUTE);
 }
 
 WORLD_TEST(summary_reminds_a_borrower_to_add_a_daemon)
@@ -475,7 +475,7 @@ WORLD_TEST(false_height_of_the_second_coin_neither_hides_nor_repeats_a_payment)
     save(&owner, owner.admin, "daemon", "'place':'none'");
     world_until(world, has(&owner, "aux_borrowing.state", "active"), 2 * MINUTE);
     world_advance(world, MINUTE);
-    cheat_lend_edited(cheat, COIN_AUX, NULL);
+    cheat_lend_edited(cheat, COIN_AUX, nullptr);
     mine_slowly(&owner, aux, 1);
     owner.rig = rig_start(owner.node, "bo.rig");
     rig_submit(owner.rig, SHARE_LINK);

@@ -30,7 +30,7 @@ static void await(const struct scene *scene, const char *state, const char *erro
 {
     world_advance(scene->world, 11 * SECOND);
     assert_true(is_in_state(scene, state));
-    if (error != NULL)
+    if (error != nullptr)
         assert_contains(text_at(shoal_ask(scene->node, "status"), "banner.advice"), error);
 }
 
@@ -55,20 +55,20 @@ WORLD_TEST(syncing_daemon_gives_no_work_and_is_refused_at_its_fork)
 WORLD_TEST(daemon_that_is_swapped_behind_the_port_is_named_and_the_right_one_used_again)
 {
     struct scene scene = begin(world, "bitcoincash", MAIN_CASH, 0);
-    await(&scene, "ready", NULL);
+    await(&scene, "ready", nullptr);
     coin_daemon_set_main(scene.daemon, MAIN_SV, SYNCED);
     await(&scene, "wrong chain", "is a full node of Bitcoin SV, not of Bitcoin Cash");
     coin_daemon_set_main(scene.daemon, MAIN_BITCOIN, SYNCED);
     await(&scene, "wrong chain", "is a full node of Bitcoin, not of Bitcoin Cash");
     coin_daemon_set_main(scene.daemon, MAIN_CASH, 0);
-    await(&scene, "ready", NULL);
+    await(&scene, "ready", nullptr);
 }
 
 WORLD_TEST(pool_on_bitcoin_names_a_daemon_of_bitcoin_cash)
 {
     struct scene scene = begin(world, "bitcoin", MAIN_BITCOIN, 0);
     coin_daemon_prune(scene.daemon, SYNCED);
-    await(&scene, "ready", NULL);
+    await(&scene, "ready", nullptr);
     coin_daemon_set_main(scene.daemon, MAIN_CASH, SYNCED);
     await(&scene, "wrong chain", "is a full node of Bitcoin Cash, not of Bitcoin");
 }

@@ -65,7 +65,7 @@ static const char *state_of(struct shoal *node)
 // The scene's miner gets jobs with one satoshi too many, and sends a share.
 static void overpay(struct scene *scene, struct coin_daemon *daemon)
 {
-    coin_daemon_break(daemon, FAULT_OVERPAY, NULL);
+    coin_daemon_break(daemon, FAULT_OVERPAY, nullptr);
     start(scene);
     offer(scene->world, scene->rig);
 }
@@ -195,7 +195,7 @@ WORLD_TEST(shares_of_each_protocol_make_valid_blocks_of_both_coins)
     struct scene scene = scene_prepare_merged(world);
     start(&scene);
     for (enum rig_protocol protocol = RIG_V1; protocol <= RIG_V2_EXTENDED; protocol++) {
-        offer(world, rig_start_with(scene.node, "ben", protocol, NULL));
+        offer(world, rig_start_with(scene.node, "ben", protocol, nullptr));
         assert_int_equal(shoal_logged(scene.node, VALID), 2 * (protocol - RIG_V1 + 1));
         world_advance(world, HOUR);
     }
@@ -251,12 +251,12 @@ WORLD_TEST(check_gives_way_to_a_found_block)
     offer(world, scene.rig);
     coin_daemon_break(scene.daemon, FAULT_SLOW, "submitblock");
     rig_submit(scene.rig, SHARE_BLOCK);
-    answer_next(scene.daemon, 0, NULL);
+    answer_next(scene.daemon, 0, nullptr);
     offer(world, scene.rig);
     world_advance(world, 10 * SECOND);
     assert_int_equal(coin_daemon_proposals(scene.daemon), 1); // the one that the node has given up
     assert_int_equal(shoal_logged(scene.node, VALID), 0);
-    coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
+    coin_daemon_break(scene.daemon, FAULT_OFF, nullptr);
     world_until(world, shoal_logged(scene.node, VALID) == 1, MINUTE);
 }
 
@@ -278,7 +278,7 @@ WORLD_TEST(one_satoshi_too_many_stops_the_work_until_a_check_passes)
     world_advance(world, MINUTE);
     assert_false(has_work(scene.node));
 
-    coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
+    coin_daemon_break(scene.daemon, FAULT_OFF, nullptr);
     world_until(world, has_work(scene.node), MINUTE + QUIET_MS);
     assert_string_equal(state_of(scene.node), "valid");
     assert_true(rig_connect(scene.rig));
@@ -294,7 +294,7 @@ WORLD_TEST(miners_of_refused_work_move_to_the_fall_back_pool)
     shoal_configure(scene.node, "upstream-url = %s", foreign_pool_url(other));
     overpay(&scene, scene.daemon);
     world_until(world, rig_works_on(scene.rig, foreign_pool_tip(other)), 5 * SECOND);
-    coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
+    coin_daemon_break(scene.daemon, FAULT_OFF, nullptr);
     world_until(world, shoal_logged(scene.node, VALID) == 1, 2 * MINUTE);
     uint64_t before = coin_daemon_proposals(scene.daemon);
     rig_submit(scene.rig, SHARE_FOREIGN); // a share is due, but this one is not the node's
@@ -308,7 +308,7 @@ WORLD_TEST(refused_litecoin_block_stops_the_work_of_a_merged_pool)
     struct scene scene = scene_prepare_merged(world);
     overpay(&scene, scene.daemon);
     assert_false(has_work(scene.node));
-    coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
+    coin_daemon_break(scene.daemon, FAULT_OFF, nullptr);
     world_until(world, has_work(scene.node), MINUTE + QUIET_MS);
 }
 
@@ -322,7 +322,7 @@ WORLD_TEST(refused_dogecoin_block_stops_only_dogecoin)
     assert_int_equal(coin_daemon_height(scene.daemon), HISTORY + 1);
     assert_int_equal(shoal_logged(scene.node, "block of the auxiliary chain found"), 0);
 
-    coin_daemon_break(scene.aux_daemon, FAULT_OFF, NULL);
+    coin_daemon_break(scene.aux_daemon, FAULT_OFF, nullptr);
     world_advance(world, MINUTE + QUIET_MS);
     rig_submit(scene.rig, SHARE_AUX_BLOCK);
     assert_int_equal(coin_daemon_height(scene.aux_daemon), 1);
@@ -338,7 +338,7 @@ WORLD_TEST(miners_that_require_dogecoin_fail_over_until_its_daemon_is_removed)
     shoal_configure(scene.node, "aux-daemon =");
     shoal_reload(scene.node);
     world_advance(world, SECOND);
-    coin_daemon_break(scene.aux_daemon, FAULT_OFF, NULL);
+    coin_daemon_break(scene.aux_daemon, FAULT_OFF, nullptr);
     shoal_configure(scene.node, "aux-daemon = %s", coin_daemon_url(scene.aux_daemon));
     shoal_reload(scene.node);
     world_advance(world, SECOND);
@@ -428,7 +428,7 @@ WORLD_TEST(check_waits_for_a_template_and_skips_the_empty_block_before_it)
     coin_daemon_mine(scene.daemon, 1);
     world_until(world, rig_works_on(scene.rig, coin_daemon_tip(scene.daemon).id), 6 * SECOND);
     offer(world, scene.rig);
-    coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
+    coin_daemon_break(scene.daemon, FAULT_OFF, nullptr);
     world_advance(world, 10 * SECOND);
     assert_int_equal(coin_daemon_proposals(scene.daemon), 1);
 }
@@ -438,7 +438,7 @@ WORLD_TEST(node_finds_a_fault_that_a_miner_has_put_into_the_auxpow)
 {
     struct scene scene = scene_prepare_merged(world);
     start(&scene);
-    struct rig *hostile = rig_start_with(scene.node, "ben", RIG_V2_EXTENDED, NULL);
+    struct rig *hostile = rig_start_with(scene.node, "ben", RIG_V2_EXTENDED, nullptr);
     struct rig_share share = rig_find_extranonce(hostile, 0x6d6dbefa);
     assert_string_equal(rig_send(hostile, &share), "accepted");
     world_advance(world, 2 * SECOND);
@@ -481,7 +481,7 @@ WORLD_TEST(time_out_is_no_fault_of_the_daemon_and_a_fresh_job_follows)
     assert_int_equal(shoal_logged(scene.node, "block check without a result"), 1);
     assert_int_equal(shoal_logged(scene.node, "coin daemon not usable"), 0);
     assert_true(rig_is_connected(scene.rig));
-    answer_next(scene.daemon, 0, NULL);
+    answer_next(scene.daemon, 0, nullptr);
     world_until(world, shoal_logged(scene.node, VALID) == 1, 9 * MINUTE);
 }
 
@@ -491,8 +491,8 @@ WORLD_TEST(time_out_does_not_delay_the_end_of_a_stop)
     overpay(&scene, scene.daemon);
     coin_daemon_script_proposals(scene.daemon, (struct proposal_script){.is_held = true});
     world_until(world, shoal_logged(scene.node, "block check without a result") == 1, 3 * MINUTE);
-    answer_next(scene.daemon, 0, NULL);
-    coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
+    answer_next(scene.daemon, 0, nullptr);
+    coin_daemon_break(scene.daemon, FAULT_OFF, nullptr);
     world_until(world, has_work(scene.node), MINUTE + QUIET_MS);
 }
 
@@ -541,7 +541,7 @@ WORLD_TEST(daemon_without_the_mode_does_not_check_and_ends_a_stop)
         coin_daemon_script_proposals(scene.daemon, answers[i]);
         world_until(world, has_work(scene.node), MINUTE + QUIET_MS);
         assert_string_equal(state_of(scene.node), "unsupported");
-        answer_next(scene.daemon, 0, NULL);
+        answer_next(scene.daemon, 0, nullptr);
         world_advance(world, 11 * MINUTE);
         offer(world, rig_start(scene.node, "ben"));
     }
@@ -615,12 +615,12 @@ WORLD_TEST(work_stops_if_both_daemons_refuse_and_returns_with_either)
 {
     struct scene scene = scene_prepare(world);
     struct coin_daemon *second = add_second_daemon(&scene);
-    coin_daemon_break(second, FAULT_OVERPAY, NULL);
+    coin_daemon_break(second, FAULT_OVERPAY, nullptr);
     overpay(&scene, scene.daemon);
     assert_false(has_work(scene.node));
     world_advance(world, 4 * MINUTE + 30 * SECOND);
     assert_int_equal(coin_daemon_proposals(scene.daemon) + coin_daemon_proposals(second), 7);
-    coin_daemon_break(second, FAULT_OFF, NULL);
+    coin_daemon_break(second, FAULT_OFF, nullptr);
     world_until(world, has_work(scene.node), 3 * MINUTE);
 }
 
@@ -669,7 +669,7 @@ WORLD_TEST(daemon_that_arrives_during_a_stop_gets_one_check_a_minute_too)
     coin_daemon_stop(second);
     overpay(&scene, scene.daemon);
     coin_daemon_start(second);
-    coin_daemon_break(second, FAULT_OVERPAY, NULL);
+    coin_daemon_break(second, FAULT_OVERPAY, nullptr);
     uint64_t before = coin_daemon_proposals(scene.daemon);
     world_advance(world, 3 * MINUTE + 30 * SECOND);
     assert_true(coin_daemon_proposals(second) > 0);

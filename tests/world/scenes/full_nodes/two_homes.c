@@ -133,7 +133,7 @@ void homes_run(struct two_homes *homes, int64_t duration_ms)
             mine(homes, &homes->miners[i]);
         if (happens(world, (double)STEP_MS / (double)homes->block_ms))
             coin_daemon_mine(homes->peer.daemon, 1);
-        if (homes->peer.aux_daemon != NULL && happens(world, (double)STEP_MS / MINUTE))
+        if (homes->peer.aux_daemon != nullptr && happens(world, (double)STEP_MS / MINUTE))
             coin_daemon_mine(homes->peer.aux_daemon, 1);
         world_advance(world, STEP_MS - world_elapsed(world) % STEP_MS);
     }

@@ -128,7 +128,7 @@ WORLD_TEST(block_that_turns_up_in_the_chain_lifts_the_bar)
     cheat_stay_behind(deal.cheat, COIN_OWN);
     assert_true(loans_find_block(&deal.scene, deal.scene.rig));
     world_advance(world, MINUTE);
-    cheat_lend_edited(deal.cheat, COIN_OWN, NULL);
+    cheat_lend_edited(deal.cheat, COIN_OWN, nullptr);
     restart(&deal);
     assert_false(has_loan(&deal, COIN_OWN));
     coin_daemon_mine(deal.scene.daemon, 1);
@@ -140,11 +140,11 @@ WORLD_TEST(lender_whose_daemon_fails_gets_no_lasting_bar)
     static const enum fault_kind faults[] = {FAULT_HANG, FAULT_SLOW, FAULT_WARMUP};
     for (size_t i = 0; i < 2 * sizeof(faults) / sizeof(faults[0]); i++) {
         struct deal deal = begin(scene_prepare(world));
-        coin_daemon_break(deal.scene.daemon, faults[i / 2], NULL);
+        coin_daemon_break(deal.scene.daemon, faults[i / 2], nullptr);
         rig_submit(deal.scene.rig, SHARE_BLOCK);
         world_advance(world, i % 2 == 0 ? 20 * SECOND : MINUTE);
         coin_daemon_mine(deal.scene.daemon, 1);
-        coin_daemon_break(deal.scene.daemon, FAULT_OFF, NULL);
+        coin_daemon_break(deal.scene.daemon, FAULT_OFF, nullptr);
         world_advance(world, 2 * MINUTE);
         restart(&deal);
         assert_true(has_loan(&deal, COIN_OWN));
@@ -163,7 +163,7 @@ WORLD_TEST(lender_that_cannot_submit_stops_lending_and_gets_no_bar)
         world_advance(world, 50 * SECOND);
         assert_false(has_loan(&deal, coin));
         coin_daemon_mine(daemon, 1);
-        coin_daemon_break(daemon, FAULT_OFF, NULL);
+        coin_daemon_break(daemon, FAULT_OFF, nullptr);
         world_advance(world, 3 * MINUTE);
         assert_true(has_loan(&deal, coin));
         world = world_begin_again(world);
@@ -250,10 +250,10 @@ WORLD_TEST(dogecoin_block_that_a_stalled_daemon_accepts_is_not_lost)
 {
     struct deal deal = begin(scene_prepare_merged(world));
     world_advance(world, MINUTE);
-    coin_daemon_break(deal.scene.aux_daemon, FAULT_SLOW, NULL);
+    coin_daemon_break(deal.scene.aux_daemon, FAULT_SLOW, nullptr);
     rig_submit(deal.scene.rig, SHARE_AUX_BLOCK);
     world_advance(world, 50 * SECOND);
-    coin_daemon_break(deal.scene.aux_daemon, FAULT_OFF, NULL);
+    coin_daemon_break(deal.scene.aux_daemon, FAULT_OFF, nullptr);
     for (int i = 0; i < 13; i++) {
         world_advance(world, MINUTE);
         coin_daemon_mine(deal.scene.aux_daemon, 1);

@@ -77,7 +77,7 @@ static void mine_among_faulty_strangers(struct scene scene)
     struct stranger strangers[FAULTY];
     struct shoal *nodes[BORROWERS];
     struct rig *rigs[BORROWERS + 1];
-    bool names_lender = scene.aux_daemon != NULL;
+    bool names_lender = scene.aux_daemon != nullptr;
     for (size_t i = 0; i < FAULTY; i++) {
         strangers[i] = add_stranger(&scene, world_text(world, "faulty%zu", i), scene.daemon);
         cheat_lend_edited(strangers[i].cheat, names_lender && i == 1 ? COIN_AUX : COIN_OWN,
@@ -229,7 +229,7 @@ static void deliver_after_restart(struct world *world, const char *password)
 
 WORLD_TEST(block_reaches_a_peer_that_connects_after_the_restart_of_its_finder)
 {
-    deliver_after_restart(world, NULL);
+    deliver_after_restart(world, nullptr);
 }
 
 WORLD_TEST(solo_block_reaches_a_peer_that_connects_after_the_restart_of_its_finder)

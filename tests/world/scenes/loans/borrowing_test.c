@@ -61,7 +61,7 @@ static bool is_paused_for(struct shoal *node, const char *text)
 {
     struct json_value status = shoal_ask(node, "status");
     return json_is_present(value_at(status, "stratum.pause_reason")) &&
-           strstr(text_at(status, "stratum.pause_reason"), text) != NULL;
+           strstr(text_at(status, "stratum.pause_reason"), text) != nullptr;
 }
 
 WORLD_TEST(borrower_gets_the_headers_of_a_pool_without_links_and_follows_new_blocks)
@@ -135,11 +135,11 @@ WORLD_TEST(daemon_checks_no_block_of_a_borrowed_template)
     start(&pair);
     world_advance(world, MINUTE); // until the first check has ended
     coin_daemon_fill(pair.scene.daemon, 3, 200);
-    coin_daemon_break(daemon, FAULT_WARMUP, NULL);
+    coin_daemon_break(daemon, FAULT_WARMUP, nullptr);
     world_until(world, shoal_logged(pair.node, BORROWS) == 1, 20 * SECOND);
     world_advance(world, 40 * SECOND);
     const struct rig_share share = rig_find(pair.rig, SHARE_GRAIN);
-    coin_daemon_break(daemon, FAULT_OFF, NULL);
+    coin_daemon_break(daemon, FAULT_OFF, nullptr);
     world_until(world, shoal_logged(pair.node, OWN_AGAIN) == 1, 20 * SECOND);
     uint64_t proposals = coin_daemon_proposals(daemon);
     assert_credited(&pair, &share);
@@ -159,7 +159,7 @@ WORLD_TEST(node_whose_daemon_fails_borrows_before_it_uses_the_fall_back_pool)
     assert_int_equal(shoal_logged(pair.node, BORROWS), 0);
 
     // Its template expires before a call times out.
-    coin_daemon_break(daemon, FAULT_HANG, NULL);
+    coin_daemon_break(daemon, FAULT_HANG, nullptr);
     world_advance(world, 2 * MINUTE);
     assert_int_equal(foreign_pool_counts(other).connections, 0);
     assert_int_equal(find_block(&pair), 1);
@@ -278,9 +278,9 @@ WORLD_TEST(node_borrows_only_while_the_daemon_that_refuses_its_blocks_is_gone)
     world_until(world, is_paused_for(pair.node, "refuses the blocks"), 10 * MINUTE);
     world_advance(world, MINUTE);
     assert_int_equal(shoal_logged(pair.node, BORROWS), 0);
-    coin_daemon_break(daemon, FAULT_WARMUP, NULL);
+    coin_daemon_break(daemon, FAULT_WARMUP, nullptr);
     world_until(world, loans_is_current(&pair.scene, pair.node), MINUTE);
-    coin_daemon_break(daemon, FAULT_OFF, NULL);
+    coin_daemon_break(daemon, FAULT_OFF, nullptr);
     world_until(world, is_paused_for(pair.node, "refuses the blocks"), 20 * SECOND);
     shoal_configure(pair.node, "daemon =");
     shoal_reload(pair.node);
@@ -329,13 +329,13 @@ WORLD_TEST(daemon_that_loses_its_peers_has_failed_and_is_not_syncing)
     struct pair pair = prepare(scene_prepare(world));
     struct coin_daemon *daemon = add_daemon(&pair, COIN_OWN);
     start(&pair);
-    coin_daemon_break(daemon, FAULT_NO_PEERS, NULL);
+    coin_daemon_break(daemon, FAULT_NO_PEERS, nullptr);
     world_advance(world, 2 * MINUTE);
     struct json_value status = shoal_ask(pair.node, "status");
     assert_string_equal(text_at(status, "borrowing.daemon"), "failing");
     assert_string_equal(text_at(status, "alerts.0.code"), "daemon");
     assert_contains(text_at(status, "alerts.0.advice"), "has no peers");
     assert_int_equal(find_block(&pair), 1);
-    coin_daemon_break(daemon, FAULT_OFF, NULL);
+    coin_daemon_break(daemon, FAULT_OFF, nullptr);
     world_until(world, shoal_logged(pair.node, OWN_AGAIN) == 1, 20 * SECOND);
 }

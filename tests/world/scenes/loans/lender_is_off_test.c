@@ -14,7 +14,7 @@ struct club {
 
 static struct club begin(struct scene scene)
 {
-    struct club club = {scene, scene_add_node(&scene, "member"), NULL};
+    struct club club = {scene, scene_add_node(&scene, "member"), nullptr};
     shoal_configure(scene.node, "secret = " SECRET);
     shoal_configure(club.node, "secret = " SECRET "\ndaemon =\naux-daemon =");
     scene_start(&club.scene);
@@ -82,7 +82,7 @@ WORLD_TEST_V1(next_payment_is_that_of_the_recorded_work, ONE_PROTOCOL)
                 2 * MINUTE);
     struct json_value payee = value_at(shoal_ask(club.node, "payouts"), "upcoming.payees.1");
     assert_string_equal(text_at(payee, "address"), rig_address(club.rig));
-    double recorded = strtod(text_at(payee, "expected_sats"), NULL); // as on the Pool page
+    double recorded = strtod(text_at(payee, "expected_sats"), nullptr); // as on the Pool page
     for (int minute = 0; minute < 20; minute++) {
         rig_dial(club.rig);
         assert_true(fabs(number_at(page_of(&club), "earnings.payment.sats") - recorded) <= 1);

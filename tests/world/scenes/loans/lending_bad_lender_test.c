@@ -81,8 +81,8 @@ static bool has_logged(const struct trial *trial, struct shoal *lender, const ch
     const char *peer = world_text(trial->scene.world, "peer=%s:", host_ip(shoal_host(lender)));
     for (const char *line = shoal_log(trial->borrower) + trial->log_begin; *line != '\0';) {
         size_t size = strcspn(line, "\n");
-        if (memmem(line, size, peer, strlen(peer)) != NULL &&
-            memmem(line, size, text, strlen(text)) != NULL)
+        if (memmem(line, size, peer, strlen(peer)) != nullptr &&
+            memmem(line, size, text, strlen(text)) != nullptr)
             return true;
         line += size + 1;
     }
@@ -194,7 +194,7 @@ static void try_lies(struct world *world, enum coin coin)
             assert_int_equal(loans_find_block(&trial.scene, trial.rig),
                              strcmp(reason, HARMLESS) == 0);
         judge(&trial, reason);
-        cheat_lend_edited(trial.cheat, coin, NULL);
+        cheat_lend_edited(trial.cheat, coin, nullptr);
         world_advance(world, 35 * SECOND); // for its next template
         begin_again(&trial);
     }

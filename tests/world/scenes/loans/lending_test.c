@@ -84,7 +84,7 @@ WORLD_TEST(borrower_loses_no_time_if_the_lender_gets_a_template_before_its_heade
     coin_daemon_mine(daemon, 1);
     world_until(world, shoal_logged(loan.scene.node, "new block height=2102") == 1, 5 * SECOND);
     world_advance(world, 200);
-    coin_daemon_break(daemon, FAULT_OFF, NULL);
+    coin_daemon_break(daemon, FAULT_OFF, nullptr);
     world_until(world, rig_works_on(loan.rig, coin_daemon_tip(daemon).id), 300);
 }
 
@@ -106,7 +106,7 @@ static void assert_no_work(struct shoal *borrower)
 static bool is_asked_to_lend(struct shoal *node)
 {
     struct json_value alerts = value_at(shoal_ask(node, "status"), "alerts");
-    return strstr(json_as_text(shoal_world(node), alerts), "lending_off") != NULL;
+    return strstr(json_as_text(shoal_world(node), alerts), "lending_off") != nullptr;
 }
 
 WORLD_TEST(club_lends_by_default_and_both_sides_learn_of_the_switch)
@@ -320,7 +320,7 @@ WORLD_TEST(borrower_leaves_the_empty_job_of_a_new_tip_as_soon_as_its_lender)
     coin_daemon_mine(daemon, 1);
     world_until(world, rig_works_on(loan.rig, coin_daemon_tip(daemon).id), 2 * SECOND);
     coin_daemon_fill(daemon, 5, 200);
-    coin_daemon_break(daemon, FAULT_OFF, NULL);
+    coin_daemon_break(daemon, FAULT_OFF, nullptr);
     world_advance(world, 2 * SECOND);
     assert_true(loans_find_block(&loan.scene, loan.rig));
     assert_true(coin_daemon_tip(daemon).transactions > 5);
@@ -364,6 +364,6 @@ WORLD_TEST(old_block_is_withdrawn_while_the_lender_lacks_the_header_of_the_new_o
     coin_daemon_mine(loan.scene.daemon, 1);
     world_advance(world, 8 * SECOND);
     assert_string_equal(text_at(shoal_ask(loan.borrower, "status"), "borrowing.state"), "seeking");
-    coin_daemon_break(loan.scene.daemon, FAULT_OFF, NULL);
+    coin_daemon_break(loan.scene.daemon, FAULT_OFF, nullptr);
     world_until(world, loans_is_current(&loan.scene, loan.borrower), 20 * SECOND);
 }

@@ -18,7 +18,7 @@ struct shoal *loans_add_borrower(const struct scene *scene, const char *name, st
 {
     struct shoal *node = loans_add_newcomer(scene, name, seed);
     const char *first = loans_key(seed);
-    bool has_second = scene->node != NULL && shoal_is_running(scene->node);
+    bool has_second = scene->node != nullptr && shoal_is_running(scene->node);
     shoal_configure(node, "lender = %s\nlender = %s", first,
                     has_second ? loans_key(scene->node) : first);
     return node;
@@ -46,7 +46,7 @@ bool loans_is_current(const struct scene *scene, struct shoal *node)
         truth_at(job, "is_alone") ||
         strcmp(text_at(job, "prev"), coin_daemon_tip(scene->daemon).id) != 0)
         return false;
-    return scene->aux_daemon == NULL ||
+    return scene->aux_daemon == nullptr ||
            (json_is_present(value_at(job, "aux.height")) &&
             integer_at(job, "aux.height") == coin_daemon_height(scene->aux_daemon) + 1);
 }
@@ -60,17 +60,19 @@ struct rig *loans_start(const struct scene *scene, struct shoal *borrower, const
 
 bool loans_find_block(const struct scene *scene, struct rig *rig)
 {
-    int64_t aux_height = scene->aux_daemon == NULL ? 0 : coin_daemon_height(scene->aux_daemon);
+    int64_t aux_height = scene->aux_daemon == nullptr ? 0 : coin_daemon_height(scene->aux_daemon);
     const struct rig_share share = rig_find(rig, SHARE_BLOCK);
     assert_string_equal(rig_send(rig, &share), "accepted");
     world_advance(scene->world, SECOND);
     return strcmp(coin_daemon_tip(scene->daemon).id, share.block_id) == 0 &&
-           (scene->aux_daemon == NULL || coin_daemon_height(scene->aux_daemon) == aux_height + 1);
+           (scene->aux_daemon == nullptr ||
+            coin_daemon_height(scene->aux_daemon) == aux_height + 1);
 }
 
 bool loans_reports_loss(struct shoal *node)
 {
-    return strstr(json_as_text(shoal_world(node), shoal_ask(node, "status")), "block_lost") != NULL;
+    return strstr(json_as_text(shoal_world(node), shoal_ask(node, "status")), "block_lost") !=
+           nullptr;
 }
 
 void loans_assert_harmless(struct shoal *node)

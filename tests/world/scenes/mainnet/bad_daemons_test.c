@@ -7,7 +7,7 @@
 static struct home begin(struct world *world, enum mainnet_kind kind)
 {
     struct home home = home_prepare(world, kind, WAY_FILE, WAY_FILE);
-    for (enum coin coin = 0; coin < COINS_COUNT && home.daemons[coin] != NULL; coin++)
+    for (enum coin coin = 0; coin < COINS_COUNT && home.daemons[coin] != nullptr; coin++)
         home_start_daemon(&home, coin);
     home_add_rig(&home, "ana", LOGIN_ADDRESS);
     return home;
@@ -172,7 +172,7 @@ WORLD_TEST(knots_that_has_left_bitcoin_gives_no_work)
     assert_false(rig_has_job(home.rigs[0]));
     home_pass(&home, 3 * MINUTE);
     assert_true(mainnet_reports(home.node, "alerts.0.code", "daemon"));
-    home.daemons[COIN_OWN]->state.subversion = NULL;
+    home.daemons[COIN_OWN]->state.subversion = nullptr;
     home_pass(&home, 3 * MINUTE);
     assert_true(works_for_pool(&home));
 }

@@ -199,7 +199,7 @@ static uint32_t asert_bits(const struct mainnet_chain *chain)
     uint64_t cubic = ((5127 * x + 971821376) * x + 195766423245049) * x;
     uint64_t factor = 65536 + ((cubic + (UINT64_C(1) << 47)) >> 48);
     struct u256 target = mainnet_target(ASERT_BITS);
-    target = u256_multiply_u64(&target, factor * mainnet_speed(chain), NULL);
+    target = u256_multiply_u64(&target, factor * mainnet_speed(chain), nullptr);
     return bits_of(u256_shift_right(&target, 32 - (unsigned)(exponent >> 16)));
 }
 
@@ -212,7 +212,7 @@ static uint32_t retarget_bits(const struct mainnet_chain *chain)
     uint64_t taken = mainnet_tip(chain)->time - first;
     assert_true(taken >= wanted / 4);
     struct u256 target = mainnet_target(mainnet_tip(chain)->bits);
-    target = u256_multiply_u64(&target, taken < 4 * wanted ? taken : 4 * wanted, NULL);
+    target = u256_multiply_u64(&target, taken < 4 * wanted ? taken : 4 * wanted, nullptr);
     return bits_of(u256_divide_u64(&target, wanted));
 }
 

@@ -25,7 +25,7 @@ struct mainnet_coin {
     struct {
         int64_t height;
         const char *id;
-    } old_blocks[5]; // ends with a NULL id
+    } old_blocks[5]; // ends with a nullptr id
     uint16_t rpc_port;
     uint32_t version;
     const char *subversion;

@@ -19,7 +19,7 @@ static void answer(struct mainnet_daemon *daemon, struct json_value request,
     reply->content_type = "application/json";
     reply->status = 200;
     if (json_is_array(request)) {
-        json_begin_array(&out, NULL);
+        json_begin_array(&out, nullptr);
         for (struct json_value call = json_first(request); json_exists(call);
              call = json_next(call))
             mainnet_rpc_answer(&daemon->state, call, now_of(daemon), &out);
@@ -85,9 +85,9 @@ static void add_history(struct mainnet_chain *chain, int64_t count, int64_t end_
 
 void mainnet_daemon_stop(struct mainnet_daemon *daemon)
 {
-    if (daemon->server != NULL)
+    if (daemon->server != nullptr)
         http_server_close(daemon->server);
-    daemon->server = NULL;
+    daemon->server = nullptr;
     daemon->held_count = 0;
 }
 

@@ -18,7 +18,7 @@ struct mainnet_daemon {
     struct world *world;
     struct host *host;
     struct net_loop *loop;
-    struct http_server *server; // NULL while it is stopped
+    struct http_server *server; // nullptr while it is stopped
     struct mainnet_held held[MAINNET_HELD_MAX];
     size_t held_count;
 };

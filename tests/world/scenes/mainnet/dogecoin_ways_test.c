@@ -24,7 +24,7 @@ static const struct {
 } table[PHASES_COUNT] = {
     [ONLY_LITECOIN] = {{LITECOIN_HERE, AT_FALL_BACK}, {LITECOIN_HERE, LITECOIN_HERE}, "aux_daemon"},
     [ONLY_DOGECOIN] = {{NO_WORK, AT_FALL_BACK}, {NO_WORK, AT_FALL_BACK}, "daemon"},
-    [BOTH] = {{BOTH_HERE, BOTH_HERE}, {LITECOIN_HERE, LITECOIN_HERE}, NULL},
+    [BOTH] = {{BOTH_HERE, BOTH_HERE}, {LITECOIN_HERE, LITECOIN_HERE}, nullptr},
     [RESTART_WITHOUT_DOGECOIN] = {{NO_WORK, AT_FALL_BACK},
                                   {LITECOIN_HERE, LITECOIN_HERE},
                                   "aux_daemon"},
@@ -40,7 +40,7 @@ static bool is_paid(const struct home *home, enum coin coin, const char *address
                                     address, strlen(address), &script),
                      ADDRESS_OK);
     return memmem(coinbase->outputs.data, coinbase->outputs.size, script.bytes, script.size) !=
-           NULL;
+           nullptr;
 }
 
 // The pool is young, so each block pays its finder.
@@ -48,7 +48,7 @@ static enum result result_of(struct home *home, struct rig *rig)
 {
     if (!rig_has_job(rig))
         return NO_WORK;
-    if (home->pool != NULL && rig_works_on(rig, foreign_pool_tip(home->pool)))
+    if (home->pool != nullptr && rig_works_on(rig, foreign_pool_tip(home->pool)))
         return AT_FALL_BACK;
     size_t aux_count = home->daemons[COIN_AUX]->state.chain.count;
     const struct rig_share share = rig_find_bits(rig, rig_job(rig)->bits, 0);
@@ -65,7 +65,7 @@ static enum result result_of(struct home *home, struct rig *rig)
 
 static void check(struct home *home, enum phase phase, const char *story)
 {
-    bool has_pool = home->pool != NULL;
+    bool has_pool = home->pool != nullptr;
     enum result results[LOGINS_COUNT];
     home_pass(home, phase == BOTH ? 12 * MINUTE : 3 * MINUTE);
     for (enum home_login login = 0; login < LOGINS_COUNT; login++)
@@ -77,8 +77,8 @@ static void check(struct home *home, enum phase phase, const char *story)
         results[LOGIN_ADDRESS] != table[phase].with_address[has_pool] ||
         results[LOGIN_NONE] != table[phase].with_none[has_pool] ||
         (reads_logins && !home_has_alert(home, "login_refused")) ||
-        (alert != NULL ? !home_has_alert(home, alert)
-                       : json_size(json_get(shoal_ask(home->node, "status"), "alerts")) != 1))
+        (alert != nullptr ? !home_has_alert(home, alert)
+                          : json_size(json_get(shoal_ask(home->node, "status"), "alerts")) != 1))
         fail_msg(
             "%s, phase %d: results %d %d %d, alerts %s", story, phase, results[0], results[1],
             results[2],
@@ -245,7 +245,7 @@ WORLD_TEST(borrower_of_dogecoin_that_loses_its_lender_is_never_disconnected)
         struct rig *rig = log_in(&home, "ana", LOGIN_ADDRESS);
         home_pass(&home, 6 * MINUTE);
         assert_true(mainnet_reports(home.node, "choice.aux_source", "peers"));
-        assert_false(home.pool != NULL && rig_works_on(rig, foreign_pool_tip(home.pool)));
+        assert_false(home.pool != nullptr && rig_works_on(rig, foreign_pool_tip(home.pool)));
         mainnet_daemon_stop(home.net.aux_daemon);
         home_pass(&home, 12 * MINUTE); // the last template serves for ten minutes
         assert_int_equal(result_of(&home, rig), has_pool ? AT_FALL_BACK : LITECOIN_HERE);

@@ -21,7 +21,7 @@ struct home home_prepare(struct world *world, enum mainnet_kind kind, enum home_
     shoal_give_peer_identity(home.node, 0);
     shoal_seed(home.node, home.net.node);
     shoal_configure(home.node, "rendezvous = 0\nsetup = 1");
-    for (enum coin coin = 0; coin < COINS_COUNT && network_of(&home, coin) != NULL; coin++) {
+    for (enum coin coin = 0; coin < COINS_COUNT && network_of(&home, coin) != nullptr; coin++) {
         const char *host = home.ways[coin] == WAY_FOUND ? "home" : "server";
         home.daemons[coin] = mainnet_daemon_copy(network_of(&home, coin), host);
         mainnet_daemon_stop(home.daemons[coin]);
@@ -91,7 +91,7 @@ void home_pass(struct home *home, int64_t ms)
 {
     struct world *world = home->net.world;
     for (; ms > 0; ms -= STEP_MS) {
-        for (enum coin coin = 0; coin < COINS_COUNT && home->daemons[coin] != NULL; coin++)
+        for (enum coin coin = 0; coin < COINS_COUNT && home->daemons[coin] != nullptr; coin++)
             follow(home, coin, world_elapsed(world) % BLOCK_MS < STEP_MS);
         for (size_t i = 0; i < home->rigs_count; i++) {
             if (!rig_is_connected(home->rigs[i]))

@@ -18,7 +18,7 @@ struct home {
     struct mainnet_daemon *daemons[COINS_COUNT];
     enum home_way ways[COINS_COUNT];
     bool is_stalled[COINS_COUNT]; // that full node gets no blocks
-    struct foreign_pool *pool;    // NULL: no fall-back pool
+    struct foreign_pool *pool;    // nullptr: no fall-back pool
     struct rig *rigs[HOME_RIGS_MAX];
     size_t rigs_count;
 };

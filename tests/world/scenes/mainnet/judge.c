@@ -61,8 +61,9 @@ static void check_coinbase(const struct mainnet_chain *chain, const struct mainn
     assert_in_range(tx->version, 1, 2);
     assert_in_range(tx->script.size, sizeof(push), 100);
     assert_memory_equal(tx->script.data, push, sizeof(push));
-    assert_int_equal(
-        tx->flags, mainnet_has_segwit(chain) && tx->commitment != NULL ? MAINNET_FLAG_WITNESS : 0);
+    assert_int_equal(tx->flags, mainnet_has_segwit(chain) && tx->commitment != nullptr
+                                    ? MAINNET_FLAG_WITNESS
+                                    : 0);
     // Among fast blocks, lock times still count ten minutes for each block.
     assert_true(tx->sequence == UINT32_MAX ||
                 10 * (tx->lock_time - chain->last_slow) <
@@ -97,7 +98,7 @@ static struct hash256 check_txs(struct reader *reader, const struct mainnet_memp
             continue;
         }
         read_view(reader, tx->bytes.size);
-        assert_true(tx->flags != MAINNET_FLAG_WITNESS || judged->coinbase.commitment != NULL);
+        assert_true(tx->flags != MAINNET_FLAG_WITNESS || judged->coinbase.commitment != nullptr);
         txids[++count] = tx->txid;
         wtxids[count] = tx->wtxid;
         judged->subsidy -= mainnet_fee(tx);

@@ -10,7 +10,7 @@ static struct shoal *add_node(const struct mainnet *net, const char *name)
     struct shoal *node = shoal_new(net->world, name, &net->pool);
     shoal_configure(node, "first-node =\nrendezvous = 0\ndaemon = http://%s",
                     host_ip(net->daemon->host));
-    if (net->aux_daemon != NULL)
+    if (net->aux_daemon != nullptr)
         shoal_configure(node, "aux-daemon = http://%s", host_ip(net->aux_daemon->host));
     return node;
 }
@@ -59,7 +59,7 @@ void mainnet_use_recent_anchor(struct mainnet *net)
     struct pool_error error;
     net->pool.anchor_height = (uint32_t)chain->blocks[i]->height;
     net->pool.genesis_time = mainnet_tip(chain)->time;
-    net->pool.anchor_prev_time = net->aux_daemon != NULL ? chain->blocks[i - 1]->time : 0;
+    net->pool.anchor_prev_time = net->aux_daemon != nullptr ? chain->blocks[i - 1]->time : 0;
     memcpy(net->pool.anchor_header, chain->blocks[i]->header, MAINNET_HEADER_SIZE);
     assert_true(pool_set(&net->pool, "name", "club", &error) && pool_finish(&net->pool, &error));
     net->node = add_node(net, "founder");
@@ -100,8 +100,8 @@ void mainnet_join(struct mainnet *net, enum mainnet_peer kind)
 struct rig *mainnet_rig(struct shoal *node, struct rig_options options)
 {
     options.has_cheap_pow = true;
-    options.has_vardiff = options.password == NULL;
-    options.has_fixed_version = shoal_pool(node)->aux_chain != NULL; // as scrypt devices have
+    options.has_vardiff = options.password == nullptr;
+    options.has_fixed_version = shoal_pool(node)->aux_chain != nullptr; // as scrypt devices have
     struct rig *rig = rig_new(node, &options);
     if (!rig_connect(rig))
         fail_msg("the miner %s cannot connect: %s", options.name, rig_error(rig));
@@ -112,7 +112,7 @@ struct rig *mainnet_rig(struct shoal *node, struct rig_options options)
 void mainnet_mine(const struct mainnet *net)
 {
     mainnet_daemon_mine(net->daemon);
-    if (net->aux_daemon != NULL)
+    if (net->aux_daemon != nullptr)
         mainnet_daemon_mine(net->aux_daemon);
     world_advance(net->world, 2 * SECOND);
 }
@@ -120,7 +120,7 @@ void mainnet_mine(const struct mainnet *net)
 static size_t count_blocks(const struct mainnet *net)
 {
     return net->daemon->state.chain.count +
-           (net->aux_daemon != NULL ? net->aux_daemon->state.chain.count : 0);
+           (net->aux_daemon != nullptr ? net->aux_daemon->state.chain.count : 0);
 }
 
 struct mainnet_judged mainnet_find_block(const struct mainnet *net, struct rig *rig)
@@ -130,7 +130,7 @@ struct mainnet_judged mainnet_find_block(const struct mainnet *net, struct rig *
     assert_string_equal(rig_send(rig, &share), "accepted");
     world_advance(net->world, 2 * SECOND);
     assert_true(hash_equal(&mainnet_tip(&net->daemon->state.chain)->id, &share.hit.hash));
-    assert_int_equal(count_blocks(net) - before, net->aux_daemon != NULL ? 2 : 1);
+    assert_int_equal(count_blocks(net) - before, net->aux_daemon != nullptr ? 2 : 1);
     return net->daemon->state.last;
 }
 

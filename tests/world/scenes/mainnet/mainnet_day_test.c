@@ -39,12 +39,12 @@ static bool has_alert(struct shoal *node, const char *code)
 
 static struct shoal *add_node(const struct club *club, size_t member)
 {
-    const struct mainnet_daemon *daemon = member == BEN ? club->bens : NULL;
+    const struct mainnet_daemon *daemon = member == BEN ? club->bens : nullptr;
     struct shoal *node = shoal_new(club->net.world, names[member], &club->net.pool);
     shoal_give_peer_identity(node, member - BEN);
     shoal_configure(node, "first-node =\nrendezvous = 0");
     shoal_seed(node, club->nodes[ANA]);
-    if (daemon != NULL)
+    if (daemon != nullptr)
         shoal_configure(node, "daemon = http://%s", host_ip(daemon->host));
     else
         shoal_configure(node, "borrow-templates = 1\nlender = %s\nlender = %s",
@@ -56,7 +56,7 @@ static struct shoal *add_node(const struct club *club, size_t member)
 
 static struct rig *rig_of(struct club *club, size_t member)
 {
-    if (club->rigs[member] == NULL || !rig_has_job(club->rigs[member]))
+    if (club->rigs[member] == nullptr || !rig_has_job(club->rigs[member]))
         club->rigs[member] =
             mainnet_rig(club->nodes[member], (struct rig_options){.name = names[member]});
     return club->rigs[member];
@@ -393,7 +393,7 @@ WORLD_TEST_V1(member_borrows_if_its_slow_full_node_goes_down_on_the_day, ONE_PRO
     struct club club = begin(world, false, false);
     shoal_configure(club.nodes[BEN], "borrow-templates = 1");
     shoal_reload(club.nodes[BEN]);
-    world_cut(world, club.bens->host, NULL);
+    world_cut(world, club.bens->host, nullptr);
     mine(&club, 2);
     assert_all_share(&club);
 }

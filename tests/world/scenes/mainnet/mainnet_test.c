@@ -40,26 +40,26 @@ WORLD_TEST_V1(first_node_pays_solo_blocks_to_each_kind_of_address, EACH_PROTOCOL
                 .name = "ana",
                 .protocol = protocols[i],
                 .address = mainnet_coin(kind)->addresses[i].text,
-                .aux_address = net.aux_daemon != NULL
+                .aux_address = net.aux_daemon != nullptr
                                    ? mainnet_coin(MAINNET_DOGECOIN)->addresses[i].text
-                                   : NULL};
+                                   : nullptr};
             mainnet_find_block(&net, mainnet_rig(net.node, options));
             struct json_value blocks = shoal_ask(net.node, "blocks");
             assert_paid_alone(net.daemon, i, value_at(blocks, "blocks.0"));
-            if (net.aux_daemon != NULL)
+            if (net.aux_daemon != nullptr)
                 assert_paid_alone(net.aux_daemon, i, value_at(blocks, "aux.blocks.0"));
         }
     }
 }
 
-// NULL if the coin has no longer script than that of a rig.
+// nullptr if the coin has no longer script than that of a rig.
 static const char *longest_address(const struct mainnet *net, size_t number)
 {
     const uint8_t program[32] = {1, (uint8_t)number, (uint8_t)(number >> 8)};
     char address[ADDRESS_SIZE_MAX];
     struct script script;
     if (!mainnet_has_segwit(&net->daemon->state.chain))
-        return NULL;
+        return nullptr;
     assert_true(script_witness(0, program, sizeof(program), &script));
     assert_true(address_encode(net->pool.chain, &script, address));
     return world_text(net->world, "%s", address);
@@ -85,7 +85,7 @@ static void credit_members(const struct mainnet *net, size_t count)
         world_advance(net->world, 30 * SECOND); // keeps the target of links
         if (i % 20 == 0 || i + 8 >= count)      // credits count from the sixth block on
             mainnet_mine(net);
-        else if (i % 5 == 0 && net->aux_daemon != NULL) // or Dogecoin Core would seem to crawl
+        else if (i % 5 == 0 && net->aux_daemon != nullptr) // or Dogecoin Core would seem to crawl
             mainnet_daemon_mine(net->aux_daemon);
     }
 }
@@ -104,7 +104,7 @@ static struct mainnet begin_crowded_pool(struct world *world, enum mainnet_kind 
 static void fill_templates(const struct mainnet *net, uint64_t block_size)
 {
     net->daemon->state.block_size = block_size;
-    if (net->aux_daemon != NULL)
+    if (net->aux_daemon != nullptr)
         net->aux_daemon->state.block_size = block_size;
     mainnet_mine(net);
 }
@@ -135,7 +135,7 @@ static void mine_full_blocks(const struct mainnet *net, uint64_t block_size, siz
         mainnet_find_pool_block(
             net, add_member(net, i < 3 ? net->node : net->peer, 1000 + i, protocols[i % 3]));
         assert_full(net->daemon, payouts);
-        if (net->aux_daemon != NULL)
+        if (net->aux_daemon != nullptr)
             assert_full(net->aux_daemon, aux_payouts);
     }
 }
@@ -209,7 +209,7 @@ WORLD_TEST(miner_uses_a_fall_back_pool_while_the_daemon_is_away)
         shoal_start(net.node);
         mainnet_join(&net, PEER_WITH_DAEMON);
         struct rig *rig = mainnet_rig(net.node, (struct rig_options){.name = "ana"});
-        world_cut(world, net.daemon->host, NULL);
+        world_cut(world, net.daemon->host, nullptr);
         world_until(world, reconnects_and_works_on(rig, foreign_pool_tip(other)), 10 * MINUTE);
         const struct rig_share share = rig_find_difficulty(rig, 524288);
         assert_string_equal(rig_send(rig, &share), "accepted");
@@ -244,7 +244,7 @@ static double credited_above(struct shoal *node, int64_t height)
     assert_false(json_is_present(value_at(credits, "next")));
     for (struct json_value link = value_at(credits, "links.0"); json_exists(link);
          link = json_next(link))
-        sum += strtod(text_at(link, "credits.0.1"), NULL); // of the only miner
+        sum += strtod(text_at(link, "credits.0.1"), nullptr); // of the only miner
     return sum;
 }
 

@@ -28,7 +28,7 @@ static void write_txs(const struct mainnet_state *state, struct json_writer *out
     json_begin_array(out, "transactions");
     for (size_t i = 0; i < state->mempool.count; i++) {
         const struct mainnet_tx *tx = &state->mempool.txs[i];
-        json_begin_object(out, NULL);
+        json_begin_object(out, nullptr);
         json_write_hex(out, "data", tx->bytes.data, tx->bytes.size);
         write_id(out, "txid", &tx->txid);
         write_id(out, "hash", &tx->wtxid);
@@ -72,12 +72,12 @@ static void write_rules(const struct mainnet_state *state, struct json_writer *o
     json_write_u64(out, "vbrequired", 0);
     json_begin_array(out, "rules");
     if (has_segwit) {
-        json_write_text(out, NULL, "csv");
-        json_write_text(out, NULL, "!segwit");
-        json_write_text(out, NULL, "taproot");
+        json_write_text(out, nullptr, "csv");
+        json_write_text(out, nullptr, "!segwit");
+        json_write_text(out, nullptr, "taproot");
     }
     if (kind == MAINNET_LITECOIN)
-        json_write_text(out, NULL, "mweb");
+        json_write_text(out, nullptr, "mweb");
     json_end_array(out);
     if (has_segwit) {
         json_write_u64(out, "weightlimit", size);
@@ -107,7 +107,7 @@ static int get_template(const struct mainnet_state *state, struct json_value cal
     snprintf(bits, sizeof(bits), "%08x", mainnet_next_bits(chain));
     json_begin_object(out, "result");
     json_begin_array(out, "capabilities");
-    json_write_text(out, NULL, "proposal");
+    json_write_text(out, nullptr, "proposal");
     json_end_array(out);
     json_write_u64(out, "version", mainnet_next_version(chain));
     write_id(out, "previousblockhash", &mainnet_tip(chain)->id);
@@ -127,7 +127,7 @@ static int receive_block(struct mainnet_state *state, struct json_value call, in
 {
     bool is_proposal = !is_method(call, "submitblock");
     struct json_value data = value_at(call, is_proposal ? "params.0.data" : "params.0");
-    const char *reason = NULL;
+    const char *reason = nullptr;
     struct text_span hex = json_raw(data);
     struct buffer bytes = buffer_init(SIZE_MAX);
     assert_true(buffer_reserve(&bytes, hex.size / 2) &&
@@ -136,7 +136,7 @@ static int receive_block(struct mainnet_state *state, struct json_value call, in
     const struct bytes_view block = {bytes.data, bytes.size};
     struct reader reader = reader_init(bytes.data, bytes.size);
     const struct mainnet_block header = mainnet_header_read(&reader);
-    if (map_find(state->chain.by_id, &header.id) != NULL) {
+    if (map_find(state->chain.by_id, &header.id) != nullptr) {
         reason = "duplicate";
     } else if (!hash_equal(&header.prev, &mainnet_tip(&state->chain)->id)) {
         reason = is_proposal ? "inconclusive-not-best-prevblk" : "inconclusive";
@@ -186,7 +186,7 @@ static int get_network_info(const struct mainnet_state *state, struct json_write
     json_begin_object(out, "result");
     json_write_u64(out, "version", state->version != 0 ? state->version : coin->version);
     json_write_text(out, "subversion",
-                    state->subversion != NULL ? state->subversion : coin->subversion);
+                    state->subversion != nullptr ? state->subversion : coin->subversion);
     json_write_bool(out, "localrelay", true);
     json_write_u64(out, "connections", 10);
     json_end_object(out);
@@ -200,7 +200,7 @@ static int get_hash(const struct mainnet_chain *chain, int64_t height, struct js
     if (height > mainnet_tip(chain)->height)
         return BAD_PARAMETER;
     memcpy(&id, &height, sizeof(height)); // any other old block has a made-up id
-    for (size_t i = 0; coin->old_blocks[i].id != NULL; i++) {
+    for (size_t i = 0; coin->old_blocks[i].id != nullptr; i++) {
         if (coin->old_blocks[i].height == height)
             assert_true(hash_from_display(&id, coin->old_blocks[i].id));
     }
@@ -234,7 +234,7 @@ static int get_block(const struct mainnet_chain *chain, struct json_value call,
     assert_true(json_to_text(first, text, sizeof(text)) && hash_from_display(&id, text));
     json_to_bool(json_next(first), &is_verbose);
     const struct mainnet_block *block = map_find(chain->by_id, &id);
-    if (block == NULL)
+    if (block == nullptr)
         return NO_SUCH_BLOCK;
     if (is_method(call, "getblock")) {
         struct buffer bytes = buffer_init(SIZE_MAX);
@@ -288,7 +288,7 @@ bool mainnet_rpc_waits(const struct mainnet_state *state, struct json_value call
 bool mainnet_rpc_answer(struct mainnet_state *state, struct json_value call, int64_t now,
                         struct json_writer *out)
 {
-    json_begin_object(out, NULL);
+    json_begin_object(out, nullptr);
     int code = dispatch(state, call, now, out);
     json_write_null(out, code == 0 ? "error" : "result");
     if (code != 0) {

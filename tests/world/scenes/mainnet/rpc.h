@@ -9,7 +9,7 @@ struct mainnet_state {
     struct mainnet_chain chain;
     struct mainnet_mempool mempool;
     uint32_t version;           // of its release; 0: that of the coin
-    const char *subversion;     // NULL: that of the coin
+    const char *subversion;     // nullptr: that of the coin
     uint64_t block_size;        // that the mempool fills, from the next block on
     bool holds_templates;       // requests for them stay unanswered
     struct mainnet_judged last; // the last submitted block

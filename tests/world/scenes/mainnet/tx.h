@@ -18,7 +18,7 @@ struct mainnet_tx {
     uint64_t weight, value;
     uint64_t sigops;           // in the units of BIP 141
     size_t payouts;            // outputs with an amount
-    const uint8_t *commitment; // the 32 bytes of BIP 141; NULL: none
+    const uint8_t *commitment; // the 32 bytes of BIP 141; nullptr: none
 };
 
 // Fails the test if the transaction is malformed.

@@ -145,11 +145,11 @@ static void check_codes(struct json_value status, struct state state, enum job j
 static void check_words(const char *text, enum job job)
 {
     for (enum job each = 0; each < JOBS; each++) {
-        if ((strstr(text, job_phrases[each]) != NULL) != (each == job && job != JOB_POOL))
+        if ((strstr(text, job_phrases[each]) != nullptr) != (each == job && job != JOB_POOL))
             fail_msg("the job is \"%s\", but the owner reads: %s", job_phrases[job], text);
     }
     const char *secret = strstr(text, "secret");
-    assert_true(secret == NULL || strstr(text, "may be off") < secret);
+    assert_true(secret == nullptr || strstr(text, "may be off") < secret);
 }
 
 // In the first minute, most alerts still wait, and a lost lender's last template is in use.
@@ -193,21 +193,21 @@ static void play(struct world *world, struct state state)
     struct json_value status = shoal_ask(club.own.node, "status");
     check_codes(status, state, job);
     if (state.friend == FRIEND_IS_OFF) // Only a member with a full node can mine alone.
-        assert_int_equal(
-            strstr(text_at(find_alert(status, "network"), "advice"), "shoal first-node on") != NULL,
-            state.full_node != FULL_NODE_NONE);
+        assert_int_equal(strstr(text_at(find_alert(status, "network"), "advice"),
+                                "shoal first-node on") != nullptr,
+                         state.full_node != FULL_NODE_NONE);
     check_words(json_as_text(world, json_get(status, "alerts")), job);
     const char *payouts = shoal_run(club.own.node, "payouts");
-    assert_int_equal(strstr(payouts, "paid exactly") != NULL, job == JOB_POOL);
-    assert_int_equal(strstr(payouts, "mines solo") != NULL, job == JOB_SOLO);
+    assert_int_equal(strstr(payouts, "paid exactly") != nullptr, job == JOB_POOL);
+    assert_int_equal(strstr(payouts, "mines solo") != nullptr, job == JOB_SOLO);
     assert_null(strstr(payouts, " 0.00000000"));
     const char *outlook =
         text_at(shoal_ask(club.own.node, "{\"command\":\"address\",\"address\":\"%s\"}",
                           rig_address(club.own.rig)),
                 "explanation");
-    assert_int_equal(strstr(outlook, "pays exactly") != NULL, job == JOB_POOL);
-    assert_int_equal(strstr(outlook, "mine solo") != NULL, job == JOB_SOLO);
-    if (getenv("WORLD_LOG") != NULL)
+    assert_int_equal(strstr(outlook, "pays exactly") != nullptr, job == JOB_POOL);
+    assert_int_equal(strstr(outlook, "mine solo") != nullptr, job == JOB_SOLO);
+    if (getenv("WORLD_LOG") != nullptr)
         printf("%s, full node %s, friend %s%s%s: %s: %s\n", state.is_founder ? "founder" : "member",
                full_nodes[state.full_node], friends[state.friend],
                state.has_fall_back ? ", fall-back pool" : "",

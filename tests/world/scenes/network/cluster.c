@@ -119,7 +119,7 @@ bool node_credits(struct shoal *node, const char *id)
     for (struct json_value link = json_first(value_at(credits, "links")); json_exists(link);
          link = json_next(link)) {
         if (json_text_equals(value_at(link, "id"), id) ||
-            strstr(json_as_text(shoal_world(node), value_at(link, "included")), id) != NULL)
+            strstr(json_as_text(shoal_world(node), value_at(link, "included")), id) != nullptr)
             return true;
     }
     return false;
@@ -127,7 +127,7 @@ bool node_credits(struct shoal *node, const char *id)
 
 bool node_holds(struct shoal *node, const char *id)
 {
-    return strstr(member_of(node, "loose", "shares"), id) != NULL || node_credits(node, id);
+    return strstr(member_of(node, "loose", "shares"), id) != nullptr || node_credits(node, id);
 }
 
 const char *json_as_text(struct world *world, struct json_value value)

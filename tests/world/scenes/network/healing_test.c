@@ -90,7 +90,7 @@ WORLD_TEST(reboot_of_the_router_heals_with_the_same_or_a_new_address)
     for (int64_t i = 0; i < 6; i++) {
         int64_t down_ms = i / 2 * 70 * SECOND;
         world_advance(world, (65 + 7 * i) * MINUTE);
-        world_cut(world, shoal_host(homes.ann), NULL);
+        world_cut(world, shoal_host(homes.ann), nullptr);
         host_reset_router(shoal_host(homes.ann));
         world_advance(world, down_ms);
         if (i % 2 == 1)
@@ -149,7 +149,7 @@ WORLD_TEST(node_keeps_its_address_while_no_node_can_check_it)
 WORLD_TEST(node_whose_line_comes_up_late_finds_a_reachable_one_at_once)
 {
     const struct homes homes = prepare(world, PORT_BY_UPNP);
-    world_cut(world, shoal_host(homes.ben), NULL);
+    world_cut(world, shoal_host(homes.ben), nullptr);
     shoal_start(homes.ann);
     shoal_start(homes.ben);
     world_advance(world, 9 * MINUTE);
@@ -161,7 +161,7 @@ WORLD_TEST(reachable_node_whose_line_comes_up_late_is_found_within_minutes)
 {
     const struct homes homes = prepare(world, PORT_BY_UPNP);
     host_add_router(shoal_host(homes.ben), false);
-    world_cut(world, shoal_host(homes.ann), NULL);
+    world_cut(world, shoal_host(homes.ann), nullptr);
     shoal_start(homes.ann);
     shoal_start(homes.ben);
     world_advance(world, 39 * MINUTE);

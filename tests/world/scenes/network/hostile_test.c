@@ -21,10 +21,10 @@
 struct intruder {
     struct world *world;
     struct net_loop *loop;
-    struct net_connection *connection; // NULL after its end
+    struct net_connection *connection; // nullptr after its end
     struct membership membership;
     struct identity identity;
-    struct transport *transport; // NULL: it sends raw bytes
+    struct transport *transport; // nullptr: it sends raw bytes
     size_t bytes_received;
     bool is_forger;
     bool was_told_banned;
@@ -35,7 +35,7 @@ static void flush(struct intruder *intruder)
     struct buffer out = buffer_init(SIZE_MAX);
     while (transport_has_output(intruder->transport))
         transport_pull(intruder->transport, &out, PIECE_SIZE, net_loop_now(intruder->loop));
-    if (intruder->connection != NULL)
+    if (intruder->connection != nullptr)
         net_connection_write(intruder->connection, out.data, out.size);
     buffer_clear(&out);
 }
@@ -96,7 +96,7 @@ static void on_received(void *context, struct net_connection *, const uint8_t *d
 {
     struct intruder *intruder = context;
     intruder->bytes_received += size;
-    if (intruder->transport == NULL)
+    if (intruder->transport == nullptr)
         return;
     transport_receive(intruder->transport, data, size, net_loop_now(intruder->loop));
     flush(intruder);
@@ -104,14 +104,14 @@ static void on_received(void *context, struct net_connection *, const uint8_t *d
 
 static void on_closed(void *context, struct net_connection *, const char *)
 {
-    ((struct intruder *)context)->connection = NULL;
+    ((struct intruder *)context)->connection = nullptr;
 }
 
 static void intruder_free(void *context)
 {
     struct intruder *intruder = context;
     net_loop_free(intruder->loop);
-    if (intruder->transport != NULL)
+    if (intruder->transport != nullptr)
         transport_free(intruder->transport);
     free(intruder);
 }
@@ -147,7 +147,7 @@ static void shake_hands(struct intruder *intruder, struct shoal *victim)
     struct node_record record;
     assert_int_equal(identity_file_read(world_text(shoal_world(victim), "%s/" IDENTITY_FILE_NAME,
                                                    shoal_data(victim)),
-                                        NULL, IDENTITY_PUZZLE_BITS_TEST, &of_victim, &error),
+                                        nullptr, IDENTITY_PUZZLE_BITS_TEST, &of_victim, &error),
                      IDENTITY_FILE_READ);
     record_init(&record, &intruder->identity, &intruder->membership, 1, now.wall);
     record_sign(&record, &intruder->identity);
@@ -195,7 +195,7 @@ static void assert_shares_reach_all(struct cluster *cluster)
 static void assert_banned(struct cluster *cluster, struct intruder *intruder, const char *reason)
 {
     struct shoal *victim = cluster->nodes[VICTIM];
-    world_until(intruder->world, intruder->connection == NULL, 10 * SECOND);
+    world_until(intruder->world, intruder->connection == nullptr, 10 * SECOND);
     assert_true(intruder->was_told_banned);
     assert_int_equal(shoal_logged(victim, "peer banned"), 1);
     assert_contains(strstr(shoal_log(victim), "peer banned"), reason);
@@ -252,7 +252,7 @@ WORLD_TEST(members_that_come_and_go_do_not_fill_the_log_or_hide_a_ban)
         struct intruder *visitor = intruder_new(scene.node, "visitor");
         greet(visitor, scene.node);
         net_connection_close(visitor->connection);
-        visitor->connection = NULL;
+        visitor->connection = nullptr;
     }
     world_advance(world, SECOND);
     size_t lines =
@@ -274,7 +274,7 @@ WORLD_TEST(member_that_floods_is_banned)
 {
     struct cluster cluster = cluster_begin(world, 3);
     struct intruder *intruder = member_new(&cluster);
-    for (int round = 0; round < 100 && intruder->connection != NULL; round++) {
+    for (int round = 0; round < 100 && intruder->connection != nullptr; round++) {
         for (int i = 0; i < 1000; i++)
             say(intruder, &(struct peer_message){.type = i % 2 == 0 ? PEER_CHOKE : PEER_UNCHOKE});
         flush(intruder);
@@ -289,7 +289,7 @@ WORLD_TEST(member_that_announces_impossible_shares_is_banned)
     struct cluster cluster = cluster_begin(world, 3);
     struct intruder *intruder = member_new(&cluster);
     memset(id.bytes, 0xff, sizeof(id.bytes));
-    for (; id.bytes[0] > 0 && intruder->connection != NULL; id.bytes[0]--) {
+    for (; id.bytes[0] > 0 && intruder->connection != nullptr; id.bytes[0]--) {
         say(intruder, &(struct peer_message){.type = PEER_HAVE, .ids = {id.bytes, sizeof(id)}});
         flush(intruder);
         world_advance(world, 100);
@@ -303,7 +303,7 @@ WORLD_TEST(member_that_forges_shares_is_banned)
     scene_wake_pool(&cluster.scene);
     struct intruder *intruder = member_new(&cluster);
     intruder->is_forger = true;
-    for (int i = 0; i < 20 && intruder->connection != NULL; i++) {
+    for (int i = 0; i < 20 && intruder->connection != nullptr; i++) {
         rig_submit(cluster.rigs[0], SHARE_GRAIN);
         world_advance(world, SECOND);
     }

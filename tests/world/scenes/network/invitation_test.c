@@ -62,7 +62,7 @@ WORLD_TEST(guest_joins_a_private_pool_and_stays_through_reload_upgrade_and_resta
 static bool trusts(struct shoal *guest, struct shoal *maker)
 {
     return strstr(json_as_text(shoal_world(guest), shoal_ask(guest, "config")),
-                  text_at(shoal_ask(maker, "dht"), "own.node_id")) != NULL;
+                  text_at(shoal_ask(maker, "dht"), "own.node_id")) != nullptr;
 }
 
 WORLD_TEST(maker_of_an_invitation_is_trusted_only_if_the_owner_says_so)

@@ -10,7 +10,7 @@ static bool matches(const char *text, const char *pattern)
 {
     regex_t compiled;
     assert_int_equal(regcomp(&compiled, pattern, REG_EXTENDED | REG_ICASE | REG_NOSUB), 0);
-    bool is_found = regexec(&compiled, text, 0, NULL, 0) == 0;
+    bool is_found = regexec(&compiled, text, 0, nullptr, 0) == 0;
     regfree(&compiled);
     return is_found;
 }

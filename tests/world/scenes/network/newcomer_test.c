@@ -101,11 +101,11 @@ WORLD_TEST(node_without_a_daemon_mines_in_each_public_pool)
         struct scene scene = {.world = world};
         assert_true(pool_built_in_find(names[i], &scene.pool));
         scene.daemon = coin_daemon_new_built_in(world, "daemon", &scene.pool);
-        if (scene.pool.aux_chain != NULL)
+        if (scene.pool.aux_chain != nullptr)
             scene.aux_daemon = coin_daemon_new_bits(world, "aux", scene.pool.aux_chain->params.name,
                                                     scene.pool.easiest_bits);
         struct shoal *node = prepare(&scene);
-        if (scene.pool.aux_chain != NULL) // its coins allow no empty blocks
+        if (scene.pool.aux_chain != nullptr) // its coins allow no empty blocks
             shoal_configure(node, "lender = %s", loans_key(scene.node));
         shoal_start(node);
         assert_mines_in_the_pool(&scene, node);

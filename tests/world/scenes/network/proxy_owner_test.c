@@ -46,7 +46,7 @@ static void assert_no_advice_on_ports(struct shoal *node)
         struct command_output output = shoal_try(node, "%s", commands[i]);
         const char *text = world_text(shoal_world(node), "%s%s", output.out, output.error);
         for (size_t j = 0; j < sizeof(words) / sizeof(words[0]); j++) {
-            if (strstr(text, words[j]) != NULL)
+            if (strstr(text, words[j]) != nullptr)
                 fail_msg("\"%s\" in: %s", words[j], text);
         }
     }

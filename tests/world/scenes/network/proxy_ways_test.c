@@ -66,8 +66,8 @@ WORLD_TEST(the_state_of_the_proxy_is_known_without_any_connection)
     static const struct {
         enum socks_fault fault;
         const char *login, *reason;
-    } faults[] = {{SOCKS_PROXY_HANGS, NULL, "no answer in time"},
-                  {SOCKS_PROXY_IS_HTTP, NULL, "its answer is not SOCKS5"},
+    } faults[] = {{SOCKS_PROXY_HANGS, nullptr, "no answer in time"},
+                  {SOCKS_PROXY_IS_HTTP, nullptr, "its answer is not SOCKS5"},
                   {SOCKS_PROXY_WORKS, "ana:secret", "it needs a user and password"}};
     struct scene scene = scene_prepare(world);
     struct socks_proxy *tor = add_proxy(&scene);

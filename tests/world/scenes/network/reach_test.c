@@ -218,7 +218,7 @@ WORLD_TEST(forwarding_is_advised_only_where_it_can_work)
         start(&scene, "ben", HABIT_MAPPED);
         world_advance(world, CHECKS_MS);
         assert_int_equal(own(ann, "advice")[0] == '\0', habit_is_reachable(habit));
-        assert_int_equal(strcasestr(own(ann, "advice"), "forward") != NULL,
+        assert_int_equal(strcasestr(own(ann, "advice"), "forward") != nullptr,
                          habit == HABIT_SILENT || habit == HABIT_RESETS);
         world = world_begin_again(world);
     }

@@ -166,11 +166,11 @@ WORLD_TEST(invented_addresses_raise_no_alert_and_blame_no_mapped_port)
                                "\"network\""));
         }
         assert_true(figure(ann, "addresses_found") > 0);
-        assert_int_equal(strstr(text_at(shoal_ask(ann, "chain"), "problem"), "8400") == NULL,
+        assert_int_equal(strstr(text_at(shoal_ask(ann, "chain"), "problem"), "8400") == nullptr,
                          has_upnp);
         const char *checklist =
             json_as_text(world, value_at(shoal_ask(ann, "status"), "checklist"));
-        assert_int_equal(strstr(checklist, "peer port") == NULL, has_upnp);
+        assert_int_equal(strstr(checklist, "peer port") == nullptr, has_upnp);
         world = world_begin_again(world);
     }
 }
@@ -208,7 +208,7 @@ WORLD_TEST(saved_nodes_replace_the_bootstrap_hosts_after_upgrade_and_restart)
     world_advance(world, HOUR);
     assert_int_equal(shoal_logged(ann, NOT_RESOLVED), 0);
 
-    world_cut(world, shoal_host(ann), NULL);
+    world_cut(world, shoal_host(ann), nullptr);
     world_until(world, has_problem(ann, "DHT not reachable"), 20 * MINUTE);
     assert_int_equal(shoal_logged(ann, "host=gone.example"), 1);
 }
@@ -245,7 +245,7 @@ WORLD_TEST(bootstrap_host_with_a_private_address_is_used_only_if_the_operator_na
     mainline_dht_add(dht, name, public_hosts[0].port);
     shoal_start(node);
     world_advance(world, 3 * MINUTE);
-    assert_int_equal(mainline_dht_received(dht, NULL), 0);
+    assert_int_equal(mainline_dht_received(dht, nullptr), 0);
     assert_int_equal(shoal_logged(node, "the name has no public IPv4 address"), 1);
     assert_contains(shoal_log(node), "and the DNS of this machine");
     shoal_stop(node);
@@ -282,7 +282,7 @@ WORLD_TEST(without_rendezvous_nothing_is_resolved_or_sent)
     shoal_configure(scene.node, "rendezvous-node = " MAINLINE_DHT_NODE);
     shoal_start(scene.node);
     world_advance(world, 20 * MINUTE);
-    assert_int_equal(mainline_dht_received(dht, NULL), 0);
+    assert_int_equal(mainline_dht_received(dht, nullptr), 0);
     assert_int_equal(shoal_logged(node, NOT_RESOLVED), 0);
     assert_string_equal(text_at(shoal_ask(node, "dht"), "rendezvous.state"), "off");
     assert_int_equal(shoal_logged(scene.node, "rendezvous-node is not used"), 1);

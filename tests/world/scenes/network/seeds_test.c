@@ -10,7 +10,7 @@
 static bool banner_says(struct shoal *node, const char *text)
 {
     struct json_value banner = value_at(shoal_ask(node, "status"), "banner");
-    return json_is_present(banner) && strstr(text_at(banner, "text"), text) != NULL;
+    return json_is_present(banner) && strstr(text_at(banner, "text"), text) != nullptr;
 }
 
 static const char *advice_of(struct shoal *node)
@@ -215,7 +215,7 @@ WORLD_TEST(restarts_and_upgrades_are_no_second_node)
     struct shoal *node = cluster.nodes[1];
     for (int i = 0; i < 3; i++) {
         // Its peers keep the old connections, so the new ones are duplicates.
-        world_cut(world, shoal_host(node), NULL);
+        world_cut(world, shoal_host(node), nullptr);
         shoal_kill(node);
         world_heal(world);
         shoal_start(node);

@@ -29,7 +29,7 @@ WORLD_TEST(rejected_block_is_a_problem_for_a_day_also_over_a_restart)
     struct inbox *hook = inbox_new(world, "hook");
     struct scene scene = scene_prepare(world);
     start_with_hook(&scene);
-    coin_daemon_break(scene.daemon, FAULT_REJECT, NULL);
+    coin_daemon_break(scene.daemon, FAULT_REJECT, nullptr);
     rig_submit(scene.rig, SHARE_BLOCK);
     world_advance(world, 5 * SECOND);
     struct json_value message = only_message(hook, PROBLEM);
@@ -64,7 +64,7 @@ WORLD_TEST(second_rejected_block_of_a_day_has_its_own_message)
     struct inbox *hook = inbox_new(world, "hook");
     struct scene scene = scene_prepare(world);
     start_with_hook(&scene);
-    coin_daemon_break(scene.daemon, FAULT_REJECT, NULL);
+    coin_daemon_break(scene.daemon, FAULT_REJECT, nullptr);
     rig_submit(scene.rig, SHARE_BLOCK);
     world_advance(world, 2 * MINUTE);
     assert_int_equal(inbox_count(hook, "block_rejected"), 1);
@@ -81,8 +81,8 @@ WORLD_TEST(rejected_solo_blocks_of_both_coins_have_a_message_each)
     struct inbox *hook = inbox_new(world, "hook");
     struct scene scene = scene_prepare_merged(world);
     start_with_hook(&scene);
-    coin_daemon_break(scene.daemon, FAULT_REJECT, NULL);
-    coin_daemon_break(scene.aux_daemon, FAULT_REJECT, NULL);
+    coin_daemon_break(scene.daemon, FAULT_REJECT, nullptr);
+    coin_daemon_break(scene.aux_daemon, FAULT_REJECT, nullptr);
     rig_submit(rig_start_with(scene.node, "ben", RIG_ANY, "solo"), SHARE_BLOCK);
     world_advance(world, 5 * SECOND);
     assert_contains(text_at(only_message(hook, "\"aux_block_rejected\""), "title"),
@@ -100,7 +100,7 @@ WORLD_TEST(rejected_solo_blocks_of_both_coins_have_a_message_each)
 WORLD_TEST(rejected_block_of_a_peer_raises_no_alarm)
 {
     struct cluster cluster = cluster_begin(world, 2);
-    coin_daemon_break(cluster.scene.daemon, FAULT_REJECT, NULL);
+    coin_daemon_break(cluster.scene.daemon, FAULT_REJECT, nullptr);
     rig_submit(cluster.rigs[0], SHARE_BLOCK);
     world_until(world, shoal_logged(cluster.nodes[1], "bad-cb-amount") > 0, 5 * SECOND);
     assert_int_equal(shoal_try(cluster.nodes[0], "status --check").status, 1);
@@ -151,7 +151,7 @@ WORLD_TEST(stopped_work_is_one_message_and_only_a_valid_block_solves_it)
 {
     struct inbox *hook = inbox_new(world, "hook");
     struct scene scene = scene_prepare(world);
-    coin_daemon_break(scene.daemon, FAULT_OVERPAY, NULL);
+    coin_daemon_break(scene.daemon, FAULT_OVERPAY, nullptr);
     start_with_hook(&scene);
     offer(world, scene.rig);
     struct json_value message = only_message(hook, PROBLEM);
@@ -168,7 +168,7 @@ WORLD_TEST(stopped_work_is_one_message_and_only_a_valid_block_solves_it)
     world_advance(world, 4 * MINUTE);
     assert_string_equal(text_at(shoal_ask(scene.node, "status"), "self_check.state"), "stopped");
     assert_int_equal(inbox_attempts(hook), 1);
-    coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
+    coin_daemon_break(scene.daemon, FAULT_OFF, nullptr);
     world_until(world, inbox_count(hook, SOLVED) > 0, 4 * MINUTE);
     assert_string_equal(text_at(only_message(hook, SOLVED), "title"),
                         "Solved: The full node accepts the blocks of this node again");
@@ -180,7 +180,7 @@ WORLD_TEST(stopped_work_names_the_fall_back_pool_and_fails_the_check)
     struct scene scene = scene_prepare(world);
     struct foreign_pool *other = foreign_pool_new(world, "other");
     shoal_configure(scene.node, "upstream-url = %s", foreign_pool_url(other));
-    coin_daemon_break(scene.daemon, FAULT_OVERPAY, NULL);
+    coin_daemon_break(scene.daemon, FAULT_OVERPAY, nullptr);
     start_with_hook(&scene);
     offer(world, scene.rig);
     assert_contains(text_at(only_message(hook, PROBLEM), "text"), "Miners work for ");
@@ -197,7 +197,7 @@ WORLD_TEST(stopped_auxiliary_work_says_what_miners_still_earn)
     struct inbox *hook = inbox_new(world, "hook");
     struct scene scene = scene_prepare_merged(world);
     shoal_configure(scene.node, "aux-required = 0");
-    coin_daemon_break(scene.aux_daemon, FAULT_OVERPAY, NULL);
+    coin_daemon_break(scene.aux_daemon, FAULT_OVERPAY, nullptr);
     start_with_hook(&scene);
     offer(world, scene.rig);
     struct json_value message = only_message(hook, PROBLEM);
@@ -215,7 +215,7 @@ WORLD_TEST(refusal_of_one_of_two_daemons_names_it_and_blames_no_miner)
     struct coin_daemon *second = coin_daemon_new(world, "second", "devchain");
     shoal_configure(scene.node, "daemon = %s\ndaemon = %s", coin_daemon_url(scene.daemon),
                     coin_daemon_url(second));
-    coin_daemon_break(scene.daemon, FAULT_OVERPAY, NULL);
+    coin_daemon_break(scene.daemon, FAULT_OVERPAY, nullptr);
     start_with_hook(&scene);
     offer(world, scene.rig);
     struct json_value message = only_message(hook, PROBLEM);

@@ -25,7 +25,7 @@ static const struct {
         NTFY, text,                                                                                \
         {                                                                                          \
             status, "{\"code\":" #code ",\"http\":" #status ",\"error\":\"" text "\"}", false,     \
-                NULL                                                                               \
+                nullptr                                                                            \
         }                                                                                          \
     }
 #define TELEGRAM_ERROR(status, text, more)                                                         \
@@ -34,28 +34,28 @@ static const struct {
         {                                                                                          \
             status,                                                                                \
                 "{\"ok\":false,\"error_code\":" #status ",\"description\":\"" text "\"" more "}",  \
-                false, NULL                                                                        \
+                false, nullptr                                                                     \
         }                                                                                          \
     }
 #define DISCORD_ERROR(status, text, more)                                                          \
     {                                                                                              \
         DISCORD, text,                                                                             \
         {                                                                                          \
-            status, "{\"message\":\"" text "\"," more "}", false, NULL                             \
+            status, "{\"message\":\"" text "\"," more "}", false, nullptr                          \
         }                                                                                          \
     }
 #define MAIL_ERROR(status, text, is_after_text)                                                    \
     {                                                                                              \
         MAIL, #status " " text,                                                                    \
         {                                                                                          \
-            status, #status " " text, is_after_text, NULL                                          \
+            status, #status " " text, is_after_text, nullptr                                       \
         }                                                                                          \
     }
 #define STATUS_ONLY(service, status)                                                               \
     {                                                                                              \
         service, "HTTP " #status,                                                                  \
         {                                                                                          \
-            status, "", false, NULL                                                                \
+            status, "", false, nullptr                                                             \
         }                                                                                          \
     }
 
@@ -157,8 +157,8 @@ static const struct failure {
     // docs/reference/events.md: all but its refusals. format_test.c has every status. The first
     // two
     // are of Go and nginx, for http:// at a port with TLS.
-    {HOOK, "HTTP 400", {400, "Client sent an HTTP request to an HTTPS server.\n", false, NULL}},
-    {HOOK, "HTTP 400", {400, "<html>\r\n<head><title>400 The plain HTTP request", false, NULL}},
+    {HOOK, "HTTP 400", {400, "Client sent an HTTP request to an HTTPS server.\n", false, nullptr}},
+    {HOOK, "HTTP 400", {400, "<html>\r\n<head><title>400 The plain HTTP request", false, nullptr}},
     STATUS_ONLY(HOOK, 301),
     STATUS_ONLY(HOOK, 401),
     STATUS_ONLY(HOOK, 403),
@@ -174,7 +174,7 @@ struct stage {
     unsigned alarms;
 };
 
-// receivers: NULL for one of each service.
+// receivers: nullptr for one of each service.
 static struct stage begin(struct world *world, const char *receivers)
 {
     struct stage stage = {.scene = scene_prepare(world)};
@@ -184,7 +184,7 @@ static struct stage begin(struct world *world, const char *receivers)
         all = i == 0 ? all : world_text(world, "%s, %s", all, services[i].url);
     }
     shoal_configure(stage.scene.node, "notify-away = 0.5\nnotify = %s",
-                    receivers == NULL ? all : receivers);
+                    receivers == nullptr ? all : receivers);
     scene_start(&stage.scene);
     stage.visitor = client_new(stage.scene.node, "visitor");
     world_advance(world, 10 * SECOND); // a worker that stops earlier counts as lost in an outage
@@ -234,7 +234,7 @@ static void expect_repair(struct stage *stage, size_t service, const char *alarm
 
 WORLD_TEST(five_receivers_fail_in_turn_and_each_alarm_arrives_once_after_the_repair)
 {
-    struct stage stage = begin(world, NULL);
+    struct stage stage = begin(world, nullptr);
     for (size_t i = 0; i < sizeof(failures) / sizeof(failures[0]); i++) {
         const struct failure *failure = &failures[i];
         inbox_refuse(stage.inboxes[failure->service], failure->refusal);
@@ -247,7 +247,7 @@ WORLD_TEST(five_receivers_fail_in_turn_and_each_alarm_arrives_once_after_the_rep
 
 WORLD_TEST(alarm_arrives_again_only_if_the_answer_was_lost)
 {
-    struct stage stage = begin(world, NULL);
+    struct stage stage = begin(world, nullptr);
     for (size_t i = 0; i < SERVICES; i++) {
         inbox_set(stage.inboxes[i], INBOX_HANGS);
         expect_repair(&stage, i, expect_failure(&stage, i, "timed out"), 1);
@@ -342,7 +342,7 @@ static const char *add_receiver(struct client *client, struct world *world, cons
 static void act_on(struct client *client, struct world *world, const char *id, const char *action)
 {
     const char *path = world_text(world, "notifications/%s/%s", id, action);
-    assert_int_equal(client_post(client, path, NULL).status, 200);
+    assert_int_equal(client_post(client, path, nullptr).status, 200);
 }
 
 static void restart(const struct stage *stage)
@@ -382,7 +382,7 @@ WORLD_TEST(messages_survive_the_correction_of_a_token_in_the_browser_in_either_o
 
 WORLD_TEST(deleted_discord_webhook_is_not_used_again_and_its_replacement_gets_the_alarm)
 {
-    struct stage stage = begin(world, NULL);
+    struct stage stage = begin(world, nullptr);
     struct inbox *discord = stage.inboxes[DISCORD];
     inbox_refuse(discord,
                  (struct inbox_refusal){404, "{\"message\":\"Unknown Webhook\",\"code\":10015}",
@@ -471,7 +471,7 @@ WORLD_TEST(answer_of_a_webhook_does_not_reveal_its_url)
     inbox_refuse(stage.inboxes[HOOK],
                  (struct inbox_refusal){
                      404, "{\"message\":\"Route POST:/api/s3cr3t-t0ken?key=k3y-0f-ana not found\"}",
-                     false, NULL});
+                     false, nullptr});
     raise_alarm(&stage);
     world_advance(world, 10 * SECOND);
     const char *hidden = "Route POST:/api/************?key=********** not found";

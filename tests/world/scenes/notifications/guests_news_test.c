@@ -39,7 +39,7 @@ static struct public_node begin(struct scene scene, const char *ntfy)
     struct world *world = scene.world;
     struct public_node site = {scene, inbox_new(world, "hook"), inbox_new(world, ntfy),
                                inbox_new(world, "of-ben")};
-    const char *chain = scene.aux_daemon == NULL ? "devchain" : "devchain-scrypt";
+    const char *chain = scene.aux_daemon == nullptr ? "devchain" : "devchain-scrypt";
     shoal_configure(scene.node,
                     "stratum-public = 1\nnotify-away = 1\n"
                     "notify = http://hook/, owners ntfy://%s, %s http://of-ben/",

@@ -362,7 +362,7 @@ WORLD_TEST_V1(message_names_three_devices_and_counts_the_others, ONLY_V1)
     pass(&shed, 3);
     const char *last = message(&shed, strlen(told(&shed)) - 1);
     for (size_t i = 0; i < 5; i++)
-        assert_int_equal(strstr(last, names[i]) != NULL, i >= 2);
+        assert_int_equal(strstr(last, names[i]) != nullptr, i >= 2);
     assert_contains(last, " 2 ");
 }
 

@@ -8,7 +8,7 @@
 // Problems that begin or end together share one message, which names only the first. So this
 // follows what the node has told, and not only the messages.
 static struct {
-    const char *data, *code; // NULL: no problem is followed
+    const char *data, *code; // nullptr: no problem is followed
     bool is_told;
     size_t ends;
     size_t solved_before; // messages with the code
@@ -17,7 +17,7 @@ static struct {
 
 static void follow(const struct detector_node *watch, const struct look *look, bool is_of_receivers)
 {
-    if (followed.data == NULL || strcmp(look->view->config->data, followed.data) != 0 ||
+    if (followed.data == nullptr || strcmp(look->view->config->data, followed.data) != 0 ||
         is_of_receivers != (strcmp(followed.code, "notify") == 0))
         return;
     bool is_listed = false;
@@ -61,9 +61,9 @@ static size_t count_solved(const struct lasting *lasting, const char *code)
 
 static void step(const struct lasting *lasting)
 {
-    if (lasting->rig != NULL && !rig_is_connected(lasting->rig))
+    if (lasting->rig != nullptr && !rig_is_connected(lasting->rig))
         rig_dial(lasting->rig);
-    if (lasting->step != NULL)
+    if (lasting->step != nullptr)
         lasting->step(lasting->context);
     world_advance(shoal_world(lasting->node),
                   lasting->step_ms > 0 ? lasting->step_ms : 10 * SECOND);
@@ -94,7 +94,7 @@ static void hold(const struct lasting *lasting, bool is_told, const char *after)
 
 static void stop_following(void *)
 {
-    followed.data = NULL;
+    followed.data = nullptr;
 }
 
 void lasting_keep(const char *code, const struct lasting *lasting)
@@ -104,7 +104,7 @@ void lasting_keep(const char *code, const struct lasting *lasting)
     followed.is_told = false;
     followed.ends = 0;
     followed.solved_before = count_solved(lasting, code);
-    world_at_end(shoal_world(lasting->node), stop_following, NULL);
+    world_at_end(shoal_world(lasting->node), stop_following, nullptr);
     await(lasting, true);
     shoal_stop(lasting->node);
     shoal_start(lasting->node);

@@ -15,8 +15,8 @@
 struct lasting {
     struct shoal *node;
     struct inbox *hook; // receives the node's notifications
-    struct rig *rig;    // it dials again before each step, as a device does; NULL: none
-    // What else the world does before each step, such as mining; NULL: nothing.
+    struct rig *rig;    // it dials again before each step, as a device does; nullptr: none
+    // What else the world does before each step, such as mining; nullptr: nothing.
     void (*step)(void *context);
     void *context;
     int64_t step_ms;       // 0: ten seconds

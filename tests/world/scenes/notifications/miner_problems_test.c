@@ -57,9 +57,9 @@ static void lengthen_coinbase(const struct scene *scene)
 static void live(const struct lasting *lasting, int64_t ms)
 {
     for (int64_t passed_ms = 0; passed_ms < ms; passed_ms += lasting->step_ms) {
-        if (lasting->rig != NULL && !rig_is_connected(lasting->rig))
+        if (lasting->rig != nullptr && !rig_is_connected(lasting->rig))
             rig_dial(lasting->rig);
-        if (lasting->step != NULL)
+        if (lasting->step != nullptr)
             lasting->step(lasting->context);
         world_advance(shoal_world(lasting->node), lasting->step_ms);
     }
@@ -78,8 +78,8 @@ static void outlast_outage(const struct scene *scene, const struct lasting *last
 static void stop_trying(struct lasting *lasting)
 {
     rig_disconnect(lasting->rig);
-    lasting->rig = NULL;
-    lasting->step = NULL;
+    lasting->rig = nullptr;
+    lasting->step = nullptr;
     lasting->limit_ms = 18 * MINUTE;
     lasting->span_ms = 2 * MINUTE;
 }
@@ -149,7 +149,7 @@ WORLD_TEST_V1(full_list_lasts_while_an_unlisted_worker_mines, ONLY_V1)
 {
     struct scene scene;
     addresses_max = 1;
-    world_at_end(world, restore_book, NULL);
+    world_at_end(world, restore_book, nullptr);
     struct lasting lasting = begin(world, &scene, "");
     struct pair pair = {scene.rig, add_device(&scene, (struct rig_options){}), true};
     lasting.step = connect_both;
@@ -224,7 +224,7 @@ static void send_some_shares(void *rig)
 {
     for (int i = 0; i < 5 && rig_is_connected(rig) && rig_has_job(rig); i++) {
         struct rig_share share =
-            rig_find(rig, rig_unusable(rig) != NULL ? SHARE_TOO_EASY : SHARE_PLAIN);
+            rig_find(rig, rig_unusable(rig) != nullptr ? SHARE_TOO_EASY : SHARE_PLAIN);
         rig_send(rig, &share);
     }
 }

@@ -356,10 +356,10 @@ WORLD_TEST(receiver_added_in_the_dashboard_stays_until_it_is_removed)
     shoal_kill(scene.node);
     shoal_start(scene.node);
     assert_int_equal(
-        client_post(client, world_text(world, "notifications/%s/test", id), NULL).status, 200);
+        client_post(client, world_text(world, "notifications/%s/test", id), nullptr).status, 200);
     world_until(world, inbox_count(hook, "Test message") == 1, 5 * SECOND);
     assert_int_equal(
-        client_post(client, world_text(world, "notifications/%s/remove", id), NULL).status, 200);
+        client_post(client, world_text(world, "notifications/%s/remove", id), nullptr).status, 200);
     shoal_kill(scene.node);
     shoal_start(scene.node);
     assert_int_equal(count_at(client_read(client, "notifications"), "receivers"), 0);

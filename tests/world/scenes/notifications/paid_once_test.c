@@ -19,7 +19,7 @@ struct site {
 static struct site begin(struct scene scene)
 {
     struct world *world = scene.world;
-    struct site site = {scene, inbox_new(world, "hook"), inbox_new(world, "of-guest"), NULL};
+    struct site site = {scene, inbox_new(world, "hook"), inbox_new(world, "of-guest"), nullptr};
     scene_use_setup(&scene);
     shoal_configure(scene.node, "stratum-public = 1\nnotify = http://hook/, %s http://of-guest/",
                     owner_address(world, scene.pool.chain->name, "ben"));
@@ -35,16 +35,16 @@ static int64_t pay(const struct site *site, struct rig *rig)
     const struct scene *scene = &site->scene;
     assert_true(rig_is_connected(rig) || rig_connect(rig));
     world_until(scene->world, rig_has_job(rig), MINUTE);
-    rig_submit(rig, scene->aux_daemon != NULL ? SHARE_AUX_BLOCK : SHARE_BLOCK);
+    rig_submit(rig, scene->aux_daemon != nullptr ? SHARE_AUX_BLOCK : SHARE_BLOCK);
     rig_disconnect(rig);
-    return coin_daemon_tip(scene->aux_daemon != NULL ? scene->aux_daemon : scene->daemon)
+    return coin_daemon_tip(scene->aux_daemon != nullptr ? scene->aux_daemon : scene->daemon)
         .value_sats;
 }
 
 static void confirm(const struct site *site)
 {
     const struct scene *scene = &site->scene;
-    coin_daemon_mine(scene->aux_daemon != NULL ? scene->aux_daemon : scene->daemon, 7);
+    coin_daemon_mine(scene->aux_daemon != nullptr ? scene->aux_daemon : scene->daemon, 7);
     world_advance(scene->world, PAUSE);
 }
 
@@ -53,7 +53,7 @@ static int64_t announced(const struct inbox *inbox, const char *kind)
     int64_t sats = 0;
     for (struct json_value message = json_first(inbox_messages(inbox, kind)); json_exists(message);
          message = json_next(message))
-        sats += strtoll(text_at(message, "body.amount_sats"), NULL, 10);
+        sats += strtoll(text_at(message, "body.amount_sats"), nullptr, 10);
     return sats;
 }
 

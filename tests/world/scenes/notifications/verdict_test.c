@@ -34,8 +34,8 @@ static void assert_verdict(struct shoal *node, const char *expected)
     const char *metrics = client_get(client_with_role(node, "viewer"), "/metrics").text;
     const char *series =
         world_text(world, "shoal_alert{code=\"%s\",severity=\"%s\"} 1\n", code, severity);
-    assert_int_equal(strstr(metrics, series) != NULL, truth_at(verdict, "is_alert"));
-    assert_int_equal(strstr(metrics, "severity=\"loss\"") != NULL, is_loss);
+    assert_int_equal(strstr(metrics, series) != nullptr, truth_at(verdict, "is_alert"));
+    assert_int_equal(strstr(metrics, "severity=\"loss\"") != nullptr, is_loss);
 }
 
 static struct scene begin_mining(struct world *world, const char *settings)
@@ -111,7 +111,7 @@ WORLD_TEST(refused_login_of_the_owner_is_one_loss_until_it_is_corrected)
     assert_true(shoal_upgrade(scene.node));
     world_advance(world, 150 * SECOND);
     assert_int_equal(inbox_count(hook, "login_refused"), 1);
-    assert_true(rig_connect(rig_at(scene.node, "attic", NULL)));
+    assert_true(rig_connect(rig_at(scene.node, "attic", nullptr)));
     shoal_run(scene.node, "status --strict");
     world_until(world, inbox_count(hook, SOLVED) == 1, 17 * MINUTE);
 }
@@ -142,7 +142,7 @@ WORLD_TEST(login_that_is_corrected_at_once_is_not_notified)
     struct scene scene = begin_mining(world, HOOK);
     assert_false(rig_connect(rig_at(scene.node, "attic", "typo")));
     world_advance(world, 20 * SECOND);
-    assert_true(rig_connect(rig_at(scene.node, "attic", NULL)));
+    assert_true(rig_connect(rig_at(scene.node, "attic", nullptr)));
     world_advance(world, 3 * MINUTE);
     assert_int_equal(inbox_count(hook, PROBLEM), 0);
 }
@@ -151,7 +151,7 @@ WORLD_TEST(logins_and_bad_shares_of_a_stranger_leave_the_verdict_alone)
 {
     struct scene scene = begin_mining(world, "");
     assert_false(rig_connect(rig_at(scene.node, "eve", "typo")));
-    struct rig *eve = rig_at(scene.node, "eve", NULL);
+    struct rig *eve = rig_at(scene.node, "eve", nullptr);
     assert_true(rig_connect(eve));
     world_until(world, rig_has_job(eve), SECOND);
     for (int i = 0; i < 10; i++) {
@@ -176,7 +176,7 @@ WORLD_TEST(refused_login_from_the_internet_is_a_warning_even_after_a_share)
     }
     assert_string_equal(text_at(shoal_ask(scene.node, "status"), "banner.level"), "warning");
     assert_int_equal(inbox_count(hook, "login_refused"), 1);
-    assert_true(rig_connect(rig_at(scene.node, "rigs", NULL)));
+    assert_true(rig_connect(rig_at(scene.node, "rigs", nullptr)));
     assert_verdict(scene.node, "working:ok");
 }
 
@@ -221,7 +221,7 @@ WORLD_TEST(miner_with_only_invalid_shares_is_one_loss_until_a_valid_one)
 {
     struct inbox *hook = inbox_new(world, "hook");
     struct scene scene = begin_mining(world, HOOK);
-    struct rig *rig = rig_at(scene.node, "attic", NULL);
+    struct rig *rig = rig_at(scene.node, "attic", nullptr);
     send_invalid_shares(&scene, rig, 9);
     assert_verdict(scene.node, "working:ok");
     send_invalid_shares(&scene, rig, 8);
@@ -271,14 +271,14 @@ WORLD_TEST(limit_is_a_loss_and_is_notified_again_once_it_keeps_out_the_owner)
     struct inbox *hook = inbox_new(world, "hook");
     struct scene scene = begin_mining(world, HOOK "stratum-connections = 1");
     for (int i = 0; i < 3; i++) {
-        assert_false(rig_connect(rig_at(scene.node, "rigs", NULL))); // it has sent a share
+        assert_false(rig_connect(rig_at(scene.node, "rigs", nullptr))); // it has sent a share
         assert_verdict(scene.node, "miners_refused:warning");
         world_advance(world, 30 * SECOND);
     }
     assert_int_equal(inbox_count(hook, "miners_refused"), 1);
     for (int i = 0; i < 12; i++) {
         rig_submit(scene.rig, SHARE_PLAIN);
-        assert_false(rig_connect(rig_at(scene.node, "attic", NULL)));
+        assert_false(rig_connect(rig_at(scene.node, "attic", nullptr)));
         world_advance(world, 30 * SECOND);
     }
     assert_verdict(scene.node, "miners_refused:loss");
@@ -309,7 +309,7 @@ WORLD_TEST_V1(unfit_device_is_a_loss_only_if_it_is_the_owners, "V2 has no user a
     assert_verdict(scene.node, "device_limit:warning");
 
     // Bad shares alone do not blame the coinbase: that needs valid ones on a short job.
-    struct rig *spoiler = rig_at(scene.node, "mallory", NULL);
+    struct rig *spoiler = rig_at(scene.node, "mallory", nullptr);
     assert_true(rig_connect(spoiler));
     for (int i = 0; i < 40; i++) {
         world_advance(world, 2 * SECOND);
@@ -335,7 +335,7 @@ WORLD_TEST_V1(device_that_spoils_a_long_coinbase_has_one_alert, "one protocol is
     world_until(world, rig_has_job(rig), SECOND);
     for (int i = 0; i < 100 && rig_is_connected(rig); i++) {
         struct rig_share share =
-            rig_find(rig, rig_unusable(rig) != NULL ? SHARE_TOO_EASY : SHARE_PLAIN);
+            rig_find(rig, rig_unusable(rig) != nullptr ? SHARE_TOO_EASY : SHARE_PLAIN);
         rig_send(rig, &share);
         world_advance(world, 2 * SECOND);
     }
@@ -364,7 +364,7 @@ WORLD_TEST_V1(name_that_a_fall_back_pool_refuses_is_a_loss_only_if_it_is_the_own
     inbox_new(world, "hook");
     struct scene scene = begin_at_fall_back(world, other);
     for (int is_owner = 0; is_owner < 2; is_owner++) {
-        struct rig *rig = rig_at(scene.node, is_owner ? "attic" : "rigs", NULL);
+        struct rig *rig = rig_at(scene.node, is_owner ? "attic" : "rigs", nullptr);
         foreign_pool_settings(other)->refused_user = rig_address(rig);
         rig_connect(rig);
         world_until(world, !rig_is_connected(rig), 2 * MINUTE);
@@ -404,11 +404,11 @@ WORLD_TEST(full_node_that_a_lender_replaces_has_failed_until_it_is_ready)
     shoal_run(home, "status --check");
 
     coin_daemon_start(own);
-    coin_daemon_break(own, FAULT_WARMUP, NULL);
+    coin_daemon_break(own, FAULT_WARMUP, nullptr);
     world_advance(world, 3 * MINUTE);
     assert_verdict(home, "daemon:warning failed");
     assert_int_equal(inbox_count(hook, SOLVED), 0);
-    coin_daemon_break(own, FAULT_OFF, NULL);
+    coin_daemon_break(own, FAULT_OFF, nullptr);
     world_until(world, inbox_count(hook, SOLVED) > 0, 3 * MINUTE);
     shoal_run(home, "status --strict");
 }

@@ -26,7 +26,7 @@ static void assert_private(const char *path)
     DIR *folder = opendir(path);
     struct stat status;
     assert_non_null(folder);
-    for (const struct dirent *entry; (entry = readdir(folder)) != NULL;) {
+    for (const struct dirent *entry; (entry = readdir(folder)) != nullptr;) {
         assert_int_equal(fstatat(dirfd(folder), entry->d_name, &status, 0), 0);
         assert_true(strcmp(entry->d_name, "..") == 0 || (status.st_mode & 077) == 0);
     }
@@ -81,7 +81,7 @@ WORLD_TEST(restored_node_has_keys_accounts_shares_blocks_and_configuration)
                         coin_daemon_tip(scene.daemon).id);
     assert_has_share(restored, grain);
     struct client *ada = client_new(restored, "ada");
-    assert_int_equal(client_sign_in(ada, "ada", "correct horse battery", NULL).status, 200);
+    assert_int_equal(client_sign_in(ada, "ada", "correct horse battery", nullptr).status, 200);
     assert_contains(client_get(ada, "config").text,
                     "\"stratum-shares-per-minute\",\"value\":\"33\"");
     rig_submit(rig_start(restored, "ben"), SHARE_LINK);

@@ -8,16 +8,16 @@ WORLD_TEST(action_that_a_hanging_disk_cannot_save_is_refused_and_miners_are_serv
     struct client *client = client_with_role(scene.node, "admin");
     shoal_hold_disk(scene.node, true);
     shoal_hold_tasks(scene.node, true);
-    struct answer answer = client_post(client, "drain", NULL);
+    struct answer answer = client_post(client, "drain", nullptr);
     assert_int_equal(answer.status, 503);
     assert_contains(answer.text, "overloaded, or");
-    assert_int_equal(client_post(client, "config/reload", NULL).status, 503);
+    assert_int_equal(client_post(client, "config/reload", nullptr).status, 503);
     rig_submit(scene.rig, SHARE_PLAIN);
     shoal_hold_disk(scene.node, false);
     shoal_hold_tasks(scene.node, false);
     world_advance(world, 5 * SECOND);
     assert_false(truth_at(shoal_ask(scene.node, "status"), "stratum.is_drained"));
-    assert_int_equal(client_post(client, "config/reload", NULL).status, 200);
+    assert_int_equal(client_post(client, "config/reload", nullptr).status, 200);
 }
 
 static int64_t height_of(struct shoal *node)

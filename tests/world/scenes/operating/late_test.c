@@ -78,16 +78,16 @@ static void connect_miners(struct story *story)
 static void note_documents(struct story *story, struct shoal *node)
 {
     const char *ana = rig_address(story->scene.rig);
-    const char *aux = story->scene.aux_daemon != NULL ? rig_aux_address(story->ben) : NULL;
+    const char *aux = story->scene.aux_daemon != nullptr ? rig_aux_address(story->ben) : nullptr;
     const char *const paths[] = {
         "blocks",
         "payouts",
         "payouts/history",
-        aux != NULL ? "payouts/history?coin=aux" : "standings",
+        aux != nullptr ? "payouts/history?coin=aux" : "standings",
         "notified",
         world_text(story->world, "addresses/%s/payments", ana),
         world_text(story->world, "addresses/%s/payments",
-                   aux != NULL ? aux : rig_address(story->ben)),
+                   aux != nullptr ? aux : rig_address(story->ben)),
         world_text(story->world, "addresses/%s/statement", ana),
     };
     struct client *client = client_with_role(node, "admin");
@@ -109,7 +109,7 @@ static void note_documents(struct story *story, struct shoal *node)
             count_at(client_read(client, "miners"), "bans"));
     next_step(story);
     const char *file = shoal_run(node, "payouts --csv --all");
-    assert_contains(file, aux != NULL ? aux : ana);
+    assert_contains(file, aux != nullptr ? aux : ana);
     fprintf(story->outcome, "%s\n", file);
     next_step(story);
 }
@@ -245,7 +245,7 @@ static void restart_and_let_a_peer_join(struct story *story)
     shoal_run(story->scene.node, "ban 198.51.100.4 --miners --for 1m");
     next_step(story);
     shoal_stop(story->scene.node);
-    if (story->scene.aux_daemon != NULL)
+    if (story->scene.aux_daemon != nullptr)
         mark_unpaired(story);
     start(story, story->scene.node);
     connect_miners(story);
@@ -302,7 +302,7 @@ static void mine_two_coins(struct story *story)
 // The caller frees the text.
 static char *tell(struct world *world, bool is_merged, uint64_t late_seed)
 {
-    char *text = NULL;
+    char *text = nullptr;
     size_t size;
     struct story story = {.world = world, .outcome = open_memstream(&text, &size)};
     story.scene = is_merged ? scene_prepare_merged(world) : scene_prepare(world);

@@ -51,7 +51,7 @@ static void mine_on(struct scene *scene, int64_t payments)
 
 static void move(struct world *world, long from, long to)
 {
-    world_at_end(world, reset_pages, NULL);
+    world_at_end(world, reset_pages, nullptr);
     page_size = from;
     struct scene scene = scene_prepare(world);
     const char *data = shoal_data(scene.node);

@@ -69,7 +69,7 @@ static void restart_damaged(struct shoal *node, const char *text)
 
 static bool has_alert(struct shoal *node)
 {
-    return strstr(shoal_run(node, "status --json"), ALERT) != NULL;
+    return strstr(shoal_run(node, "status --json"), ALERT) != nullptr;
 }
 
 static struct json_value gaps_of(const struct scene *scene)
@@ -81,7 +81,7 @@ static struct json_value gaps_of(const struct scene *scene)
 
 static bool has_gap(const struct scene *scene, const char *cause)
 {
-    return strstr(json_as_text(scene->world, gaps_of(scene)), cause) != NULL;
+    return strstr(json_as_text(scene->world, gaps_of(scene)), cause) != nullptr;
 }
 
 static void assert_paid(const struct owner *owner)
@@ -341,7 +341,7 @@ WORLD_TEST(store_that_loses_both_copies_of_its_pool_file_is_left_only_after_a_st
 static void leave_aux_coin_and_lose_pool_file(struct owner *owner, bool has_payments)
 {
     struct shoal *node = owner->scene.node;
-    owner->scene.pool.aux_chain = NULL;
+    owner->scene.pool.aux_chain = nullptr;
     const char *kept = change_pool(owner, "last");
     shoal_configure(node, "aux-daemon =");
     damage(node, "name = ");
@@ -392,7 +392,7 @@ WORLD_TEST(gap_outlasts_a_return_to_a_pool_whose_store_is_gone)
     damage(node, "paid");
     damage(node, PAYMENT_KEY);
     start(node);
-    owner.scene.pool.aux_chain = NULL;
+    owner.scene.pool.aux_chain = nullptr;
     const char *second = change_pool(&owner, "third");
     shoal_configure(node, "aux-daemon =");
     start(node);
@@ -492,7 +492,7 @@ WORLD_TEST(second_auxiliary_address_that_a_restore_has_lost_is_noted)
         shoal_stop(scene->node);
         shoal_run(scene->node, "restore %s/saved --replace", world_folder(world));
         start(scene->node);
-        assert_int_equal(strstr(file_of_miner(scene), UNPAIRED) != NULL, has_second);
+        assert_int_equal(strstr(file_of_miner(scene), UNPAIRED) != nullptr, has_second);
     }
 }
 
@@ -507,8 +507,8 @@ WORLD_TEST(pair_that_a_repair_has_lost_returns_from_its_other_record_or_is_noted
         if (!has_other)
             damage(scene->node, "miner_of");
         start(scene->node);
-        assert_int_equal(strstr(file_of_miner(scene), txid) != NULL, has_other);
-        assert_int_equal(strstr(file_of_miner(scene), UNPAIRED) == NULL, has_other);
+        assert_int_equal(strstr(file_of_miner(scene), txid) != nullptr, has_other);
+        assert_int_equal(strstr(file_of_miner(scene), UNPAIRED) == nullptr, has_other);
     }
 }
 

@@ -46,7 +46,7 @@ static void write_file(const char *path, const void *data, size_t size)
 static void flip(struct buffer *content)
 {
     uint8_t *list = memmem(content->data, content->size, "\"files\"", strlen("\"files\""));
-    *(list != NULL ? list + 1 : content->data + content->size / 2) ^= 1;
+    *(list != nullptr ? list + 1 : content->data + content->size / 2) ^= 1;
 }
 
 static void damage_file(const char *path, enum damage damage)
@@ -104,7 +104,7 @@ static void assert_damage_is_refused(struct shoal *node, const char *saved, cons
     struct command_output output = shoal_try(node, "restore %s --replace", saved);
     write_file(path, intact.data, intact.size);
     buffer_clear(&intact);
-    if (output.status != 1 || strstr(output.error, path) == NULL)
+    if (output.status != 1 || strstr(output.error, path) == nullptr)
         fail_msg("%s with damage %d: status %d: %s", name, damage, output.status, output.error);
     assert_string_equal(fingerprint(node), before);
 }
@@ -175,7 +175,7 @@ static void save_seeds(struct shoal *node, const char *members)
 static const char *secret_of(struct world *world, const char *folder)
 {
     const char *line = strstr(text_of(world, folder, "setup.conf"), "\nsecret = ");
-    return line == NULL
+    return line == nullptr
                ? ""
                : world_text(world, "%.64s", strchr(line, '=') + strspn(strchr(line, '='), "= \""));
 }

@@ -129,7 +129,7 @@ WORLD_TEST(changed_password_of_the_daemon_is_repaired_and_never_shown)
                                  client_get(owner.admin, "config").text,
                                  client_get(owner.admin, "audit").text, shoal_log(node)};
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
-        assert_true(strstr(texts[i], "w #1") == NULL && strstr(texts[i], "w%20") == NULL);
+        assert_true(strstr(texts[i], "w #1") == nullptr && strstr(texts[i], "w%20") == nullptr);
     assert_contains(texts[2], "mode=save daemon=http://***@");
     assert_contains(texts[2], "refused: The test failed");
 }
@@ -202,7 +202,7 @@ static const char *write_cookie(struct world *world, const char *login)
     const char *path = world_text(world, "%s/.cookie", folder);
     assert_int_equal(mkdir(folder, 0700), 0);
     FILE *file = fopen(path, "w");
-    assert_true(file != NULL && fputs(login, file) >= 0 && fclose(file) == 0);
+    assert_true(file != nullptr && fputs(login, file) >= 0 && fclose(file) == 0);
     return path;
 }
 
@@ -549,7 +549,7 @@ static const char *file_of(struct shoal *node)
     for (size_t i = 0; i < text.size; i++)
         text.data[i] = text.data[i] == '\'' ? ' ' : text.data[i]; // client.h replaces them
     struct json_writer writer = json_writer_init(&json);
-    json_write_text_sized(&writer, NULL, (const char *)text.data, text.size);
+    json_write_text_sized(&writer, nullptr, (const char *)text.data, text.size);
     const char *quoted = world_text(shoal_world(node), "%.*s", (int)json.size, json.data);
     buffer_clear(&text);
     buffer_clear(&json);
@@ -619,7 +619,7 @@ static void give_test_identity(struct shoal *node)
     shoal_give_identity(donor);
     assert_int_equal(identity_file_read(world_text(shoal_world(donor), "%s/" IDENTITY_FILE_NAME,
                                                    shoal_data(donor)),
-                                        NULL, 0, &identity, &error),
+                                        nullptr, 0, &identity, &error),
                      IDENTITY_FILE_READ);
     identity.pow_nonce -= 10000;
     assert_true(identity_search(&identity, IDENTITY_PUZZLE_BITS_TEST, 5000));
@@ -644,7 +644,7 @@ WORLD_TEST(node_of_a_test_chain_joins_a_real_one_with_its_keys)
     assert_string_equal(pool_name(&owner), "litecoin");
     assert_int_equal(identity_file_read(
                          world_text(shoal_world(node), "%s/" IDENTITY_FILE_NAME, shoal_data(node)),
-                         NULL, IDENTITY_PUZZLE_BITS, &saved, &error),
+                         nullptr, IDENTITY_PUZZLE_BITS, &saved, &error),
                      IDENTITY_FILE_READ);
     const char *earlier = text_at(client_read(owner.admin, "settings"), "pools.1.value");
     await_restart(&owner, post(&owner, "pool", "{'pool':'%s'}", earlier));
@@ -748,7 +748,7 @@ WORLD_TEST(downloaded_backup_restores_the_node)
     assert_string_equal(answer.reply.cache_control, "no-store");
     assert_contains(client_get(owner.admin, "audit").text, "\"action\":\"backup\"");
     FILE *file = fopen(path, "w");
-    assert_true(file != NULL && fwrite(answer.text, answer.size, 1, file) == 1 &&
+    assert_true(file != nullptr && fwrite(answer.text, answer.size, 1, file) == 1 &&
                 fclose(file) == 0);
     shoal_kill(node);
 

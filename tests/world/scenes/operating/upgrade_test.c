@@ -162,7 +162,7 @@ WORLD_TEST(token_and_dashboard_work_in_the_new_process)
     struct client *admin = client_with_role(scene.node, "admin");
     assert_true(shoal_upgrade(scene.node));
     assert_string_equal(text_at(client_read(admin, "status"), "upgrade.before"), SHOAL_VERSION);
-    assert_int_equal(client_post(admin, "drain", NULL).status, 200);
+    assert_int_equal(client_post(admin, "drain", nullptr).status, 200);
 }
 
 WORLD_TEST(new_process_that_refuses_its_configuration_changes_nothing)

@@ -20,10 +20,10 @@ static struct upload begin_upload_as(struct client *admin, struct shoal *node, s
                                      const char *identity)
 {
     struct world *world = shoal_world(node);
-    struct upload upload = {node, admin, file, NULL};
+    struct upload upload = {node, admin, file, nullptr};
     const char *path = world_text(world, "restore?bytes=%zu&identity=%s", file.size, identity);
     upload.path = world_text(world, "restore?upload=%s",
-                             text_at(client_post(upload.admin, path, NULL).json, "upload"));
+                             text_at(client_post(upload.admin, path, nullptr).json, "upload"));
     return upload;
 }
 
@@ -50,12 +50,12 @@ static struct answer send_all(const struct upload *upload)
         world_advance(world, 100); // the rate limit
     }
     shoal_hold_tasks(upload->node, true);
-    assert_string_equal(text_at(client_post(upload->admin, upload->path, NULL).json, "state"),
+    assert_string_equal(text_at(client_post(upload->admin, upload->path, nullptr).json, "state"),
                         "checking");
-    assert_int_equal(client_post(upload->admin, "restore?bytes=1", NULL).status, 409);
+    assert_int_equal(client_post(upload->admin, "restore?bytes=1", nullptr).status, 409);
     shoal_hold_tasks(upload->node, false);
     world_advance(world, SECOND);
-    return client_post(upload->admin, upload->path, NULL);
+    return client_post(upload->admin, upload->path, nullptr);
 }
 
 static bool has_files(const struct upload *upload)
@@ -78,7 +78,8 @@ WORLD_TEST(restore_keeps_the_proxy_that_the_owner_has_chosen)
     shoal_run(scene.node, "backup %s", saved);
     socks_proxy_new(world, "tor");
     assert_contains(
-        client_post(client_with_role(scene.node, "admin"), "restore?bytes=1&proxy=tor", NULL).text,
+        client_post(client_with_role(scene.node, "admin"), "restore?bytes=1&proxy=tor", nullptr)
+            .text,
         "the address of the proxy");
     // The setup page sends its proxy with the first request, and the second restore has none.
     static const char *const choices[] = {"keep&proxy=tor:9050", "keep"};
@@ -153,7 +154,7 @@ static const char *restore_as(struct client *admin, struct shoal *node, struct a
 static struct client *sign_in(struct shoal *node)
 {
     struct client *ada = client_new(node, "ada");
-    assert_int_equal(client_sign_in(ada, "ada", PASSWORD, NULL).status, 200);
+    assert_int_equal(client_sign_in(ada, "ada", PASSWORD, nullptr).status, 200);
     return ada;
 }
 
@@ -171,7 +172,7 @@ WORLD_TEST(token_changes_no_account_with_the_backup_of_any_node)
     shoal_stop(scene.node);
     shoal_start(node);
     struct client *token = client_with_role(node, "admin");
-    assert_int_equal(client_post(token, "restore?bytes=1&take=all", NULL).status, 403);
+    assert_int_equal(client_post(token, "restore?bytes=1&take=all", nullptr).status, 403);
     for (size_t i = 1; i <= 2; i++) { // the first restore gives it the identity of the backup
         restore_as(token, node, file, "keep");
         assert_int_equal(count_at(shoal_ask(node, "accounts"), "accounts"), 0);
@@ -241,8 +242,10 @@ WORLD_TEST(upload_that_may_not_or_does_not_end_changes_nothing)
     struct client *admin = client_with_role(scene.node, "admin");
     struct answer file = client_get(admin, "backup.tar");
     assert_int_equal(
-        client_post(client_with_role(scene.node, "operator"), "restore?bytes=1", NULL).status, 403);
-    assert_contains(client_post(admin, "restore?bytes=64000000001", NULL).text, "limit is 64 GB");
+        client_post(client_with_role(scene.node, "operator"), "restore?bytes=1", nullptr).status,
+        403);
+    assert_contains(client_post(admin, "restore?bytes=64000000001", nullptr).text,
+                    "limit is 64 GB");
 
     struct upload first =
         begin_upload(scene.node, (struct answer){.text = "ab", .size = 1}, "keep");

@@ -59,7 +59,7 @@ static int64_t mine_with_wrong_clock(const struct site *site, int64_t ahead_ms)
     if (ahead_ms < 0)
         return 0;
     // A miner of Stratum V2 would refuse the certificate, which has the wrong date.
-    rig_submit(rig_start_with(site->scene.node, "ana.rig", RIG_V1, NULL), SHARE_PLAIN);
+    rig_submit(rig_start_with(site->scene.node, "ana.rig", RIG_V1, nullptr), SHARE_PLAIN);
     world_advance(site->scene.world, 2 * MINUTE);
     return 1;
 }
@@ -266,7 +266,7 @@ WORLD_TEST(power_cut_shows_alike_with_and_without_a_real_time_clock)
 static bool has_clock_alert(struct shoal *node)
 {
     return strstr(json_as_text(shoal_world(node), value_at(shoal_ask(node, "status"), "alerts")),
-                  "clock") != NULL;
+                  "clock") != nullptr;
 }
 
 // Three peers prove an error, and a lone seed gives a hint.
@@ -303,7 +303,7 @@ WORLD_TEST(old_clocks_of_peers_accuse_no_member_whose_blocks_are_on_time)
 static bool clocks_differ(struct shoal *node)
 {
     return strstr(json_as_text(shoal_world(node), value_at(shoal_ask(node, "status"), "alerts")),
-                  "\"clocks_differ\"") != NULL;
+                  "\"clocks_differ\"") != nullptr;
 }
 
 static void restart_with_clock(struct cluster *cluster, size_t i, int64_t ahead_ms)

@@ -10,7 +10,7 @@
 
 static int64_t decimal_at(struct json_value document, const char *path)
 {
-    return strtoll(text_at(document, path), NULL, 10);
+    return strtoll(text_at(document, path), nullptr, 10);
 }
 
 static struct json_value breakdown_of(struct shoal *node, const char *id, const char *payees)
@@ -193,7 +193,7 @@ WORLD_TEST(visitors_share_a_budget_that_does_not_bind_the_owner)
 {
     enum { BLOCKS = 10 }; // more than the node remembers
     struct scene scene = scene_prepare(world);
-    const char *ids[BLOCKS], *path = NULL;
+    const char *ids[BLOCKS], *path = nullptr;
     shoal_configure(scene.node, "http-public = 1");
     scene_start(&scene);
     for (size_t i = 0; i < BLOCKS; i++) {

@@ -17,7 +17,8 @@
 static size_t count_in_file(struct shoal *node, const char *text)
 {
     size_t count = 0;
-    for (const char *at = shoal_run(node, "payouts --csv"); (at = strstr(at, text)) != NULL; at++)
+    for (const char *at = shoal_run(node, "payouts --csv"); (at = strstr(at, text)) != nullptr;
+         at++)
         count++;
     return count;
 }
@@ -54,8 +55,9 @@ static void assert_solo_is_paid(const struct scene *scene, struct shoal *node, s
     assert_int_equal(count_in_file(node, coin_daemon_block(scene->aux_daemon, 1).txid), 1);
     assert_int_equal(count_in_file(node, "Note:"), 1); // its scope
     assert_true(truth_at(payments_of(node, rig), "payments.0.is_solo"));
-    assert_int_equal(strtoll(text_at(payments_of(node, rig), "payments.0.amount_sats"), NULL, 10),
-                     coin_daemon_paid(scene->daemon, HISTORY + 1, rig_address(rig)));
+    assert_int_equal(
+        strtoll(text_at(payments_of(node, rig), "payments.0.amount_sats"), nullptr, 10),
+        coin_daemon_paid(scene->daemon, HISTORY + 1, rig_address(rig)));
 }
 
 WORLD_TEST(solo_block_after_a_backup_is_paid_to_a_miner_that_returns_when_it_is_pruned)
@@ -252,7 +254,7 @@ static void leave_tip(const struct stuck *stuck)
 
 static const char *find_block(const struct stuck *stuck)
 {
-    rig_submit(stuck->rig, stuck->scene.aux_daemon != NULL ? SHARE_AUX_BLOCK : SHARE_BLOCK);
+    rig_submit(stuck->rig, stuck->scene.aux_daemon != nullptr ? SHARE_AUX_BLOCK : SHARE_BLOCK);
     world_advance(stuck->scene.world, 3 * SECOND);
     return coin_daemon_tip(stuck->daemon).txid;
 }
@@ -346,7 +348,7 @@ static struct scene begin_fork(struct world *world, unsigned blocks)
 {
     struct scene scene = {.world = world,
                           .daemon = coin_daemon_new_bits(world, "daemon", "litecoin", EASY_BITS)};
-    coin_daemon_set_version(scene.daemon, 220000, NULL);
+    coin_daemon_set_version(scene.daemon, 220000, nullptr);
     scene.pool = coin_daemon_pool(scene.daemon);
     scene.node = scene_add_node(&scene, "node");
     shoal_give_identity(scene.node);
@@ -355,7 +357,7 @@ static struct scene begin_fork(struct world *world, unsigned blocks)
     world_advance(world, 10 * SECOND);
     coin_daemon_stop(scene.daemon);
     scene.daemon = coin_daemon_new_bits(world, "daemon", "litecoin", EASY_BITS);
-    coin_daemon_set_version(scene.daemon, 220000, NULL);
+    coin_daemon_set_version(scene.daemon, 220000, nullptr);
     world_advance(world, MINUTE);
     scene.rig = start_solo(scene.node);
     return scene;

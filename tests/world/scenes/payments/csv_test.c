@@ -82,7 +82,7 @@ WORLD_TEST(payments_are_listed_oldest_first_without_orphans_and_those_of_others)
 static size_t count_of(const char *text, const char *part)
 {
     size_t count = 0;
-    for (const char *at = text; (at = strstr(at, part)) != NULL; at++)
+    for (const char *at = text; (at = strstr(at, part)) != nullptr; at++)
         count++;
     return count;
 }
@@ -302,7 +302,7 @@ WORLD_TEST(file_of_work_has_each_day_and_defuses_names_for_spreadsheets)
     assert_contains(file,
                     world_text(world, "day,address,worker,shares\n2027-01-01,%s,'-1,", address));
     assert_int_equal(count_of(file, "\n"), 1 + 1);
-    assert_true(strtod(strrchr(file, ',') + 1, NULL) > 0);
+    assert_true(strtod(strrchr(file, ',') + 1, nullptr) > 0);
     assert_string_equal(shoal_run(scene.node, "work --format plain --from 2027-01-04"),
                         "day,address,worker,shares\n");
 }

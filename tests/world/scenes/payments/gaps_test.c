@@ -74,7 +74,7 @@ WORLD_TEST(gap_closes_when_unusable_answers_pass)
     struct shoal *away = miss_a_block(&scene);
     coin_daemon_break(scene.daemon, FAULT_GARBAGE, "getblock");
     start_with_gap(away);
-    coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
+    coin_daemon_break(scene.daemon, FAULT_OFF, nullptr);
     world_advance(world, 3 * MINUTE);
     assert_true(is_complete(away, 1));
 }

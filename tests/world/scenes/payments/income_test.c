@@ -43,8 +43,8 @@ static void assert_percent_here(const struct scene *scene, int percent)
     assert_part(address, "earnings.hashrate", "hashrate_1h", percent);
     assert_part(address, "earnings.split_hashrate", "hashrate_1h", 100 - percent);
     assert_int_equal(integer_at(address, "workers.0.fall_back_percent"), 100 - percent);
-    assert_int_equal(strstr(text, "of that works here") != NULL, percent > 0 && percent < 100);
-    assert_int_equal(strstr(text, "all of that works for") != NULL, percent == 0);
+    assert_int_equal(strstr(text, "of that works here") != nullptr, percent > 0 && percent < 100);
+    assert_int_equal(strstr(text, "all of that works for") != nullptr, percent == 0);
     units_hashrate(number_at(address, "earnings.hashrate"), rate);
     if (percent > 0 && truth_at(address, "earnings.has_estimates"))
         assert_contains(text, world_text(scene->world, "a day for %s", rate));

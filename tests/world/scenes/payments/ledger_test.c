@@ -149,7 +149,7 @@ static bool is_ready(const struct site *site, struct rig *rig)
 }
 
 // The share comes after two links of `rival`, so it does not join the best chain. Returns its id;
-// NULL if the node refuses it.
+// nullptr if the node refuses it.
 static const char *submit_late(struct rig *rig, enum rig_share_kind kind, struct rig *rival)
 {
     struct rig_share block = rig_find(rig, kind);
@@ -158,7 +158,7 @@ static const char *submit_late(struct rig *rig, enum rig_share_kind kind, struct
         rig_send(rival, &link);
     }
     return rig_is_connected(rig) && strcmp(rig_send(rig, &block), "accepted") == 0 ? block.id
-                                                                                   : NULL;
+                                                                                   : nullptr;
 }
 
 // The pool sleeps for seven blocks, so no link ever credits this share.
@@ -166,7 +166,7 @@ static const char *find_detached(const struct site *site, enum rig_share_kind ki
 {
     coin_daemon_mine(site->daemons[OWN], 7);
     world_advance(shoal_world(site->node), 6 * SECOND);
-    return is_ready(site, site->member) ? submit_late(site->member, kind, site->member) : NULL;
+    return is_ready(site, site->member) ? submit_late(site->member, kind, site->member) : nullptr;
 }
 
 WORLD_TEST(auxiliary_block_of_a_peer_is_paid_when_its_share_is_credited_later)
@@ -278,7 +278,7 @@ WORLD_TEST(blocks_of_another_shoal_pool_pay_but_are_not_those_of_this_pool)
     for (int chain = OWN; chain < CHAINS; chain++) {
         const char *id = coin_daemon_tip(site->daemons[chain]).id;
         assert_true(has_payments(site, chain, "zed"));
-        assert_true(strstr(own_file, id) == NULL && strstr(whole_file, id) != NULL);
+        assert_true(strstr(own_file, id) == nullptr && strstr(whole_file, id) != nullptr);
         assert_true(truth_at(block_page(site, id), "is_from_chain"));
     }
     assert_int_equal(count_at(shoal_ask(site->node, "payouts_history"), "blocks"), 0);
@@ -367,7 +367,7 @@ static bool happen(struct run *run, enum happening kind, int chain)
         return find_block(site, site->soloist, chain);
     case DETACHED_BLOCK:
         id = find_detached(site, chain == AUX ? SHARE_AUX_BLOCK : SHARE_BLOCK);
-        return id != NULL && is_detached(site, id);
+        return id != nullptr && is_detached(site, id);
     case REORGANISATION:
     case HAPPENING_KINDS:
         break;

@@ -170,7 +170,7 @@ WORLD_TEST(lender_reports_a_rejected_solo_block_and_checks_its_own_work)
 
 static void withhold(struct world *world, enum coin coin)
 {
-    struct trio trio = begin_loan(world, coin, NULL);
+    struct trio trio = begin_loan(world, coin, nullptr);
     cheat_keep_blocks(trio.cheat, coin);
     rig_submit(trio.rig, SHARE_BLOCK);
     world_advance(world, 40 * SECOND);
@@ -223,7 +223,7 @@ static void ease_bits(struct block_template *lent)
 
 WORLD_TEST(auxiliary_block_counts_by_its_hash_and_not_by_its_claim)
 {
-    struct trio trio = begin_loan(world, COIN_AUX, NULL);
+    struct trio trio = begin_loan(world, COIN_AUX, nullptr);
     cheat_lend_edited(trio.cheat, COIN_AUX, ease_bits);
     go_on(world, trio.scene.aux_daemon, 1);
     for (int i = 0; integer_at(shoal_ask(trio.borrower.node, "blocks"), "aux.total") == 0; i++) {
@@ -266,7 +266,7 @@ WORLD_TEST(claim_of_harder_bits_hides_no_auxiliary_block)
 
 WORLD_TEST(headers_retract_the_news_of_a_replaced_block_without_a_problem)
 {
-    struct trio trio = begin_loan(world, COIN_OWN, NULL);
+    struct trio trio = begin_loan(world, COIN_OWN, nullptr);
     assert_true(loans_find_block(&trio.scene, trio.rig));
     go_on(world, trio.scene.daemon, 6);
     assert_int_equal(notified(trio.borrower, "lost_block"), 0);

@@ -13,8 +13,8 @@ WORLD_TEST(block_pays_subsidy_and_fees_in_proportion_to_the_credits)
 {
     struct scene scene = scene_begin(world);
     scene_wake_pool(&scene);
-    struct rig *rigs[] = {scene.rig, rig_start_with(scene.node, "ben", RIG_V2_STANDARD, NULL),
-                          rig_start_with(scene.node, "cleo", RIG_V2_EXTENDED, NULL)};
+    struct rig *rigs[] = {scene.rig, rig_start_with(scene.node, "ben", RIG_V2_STANDARD, nullptr),
+                          rig_start_with(scene.node, "cleo", RIG_V2_EXTENDED, nullptr)};
     // Links that are further apart than the pool's spacing all have the easiest target.
     struct rig *finders[] = {rigs[0], rigs[2], rigs[2], rigs[2], rigs[1], rigs[1]};
     for (size_t i = 0; i < 6; i++) {
@@ -102,7 +102,7 @@ static void assert_solo_payment(const struct scene *scene, const struct rig *rig
     struct json_value payment = value_at(payments, world_text(scene->world, "payments.%d", index));
     assert_int_equal(count_at(payments, "payments"), 2);
     assert_int_equal(integer_at(payment, "height"), height);
-    assert_int_equal(strtoll(text_at(payment, "amount_sats"), NULL, 10), block.value_sats);
+    assert_int_equal(strtoll(text_at(payment, "amount_sats"), nullptr, 10), block.value_sats);
 }
 
 WORLD_TEST(solo_blocks_pay_their_miners_alone_before_and_after_a_kill)
@@ -110,7 +110,7 @@ WORLD_TEST(solo_blocks_pay_their_miners_alone_before_and_after_a_kill)
     struct scene scene = scene_begin(world);
     scene_share_payouts(&scene);
     int64_t height = coin_daemon_height(scene.daemon);
-    struct rig *v1 = NULL, *v2 = NULL;
+    struct rig *v1 = nullptr, *v2 = nullptr;
     for (int run = 0; run < 2; run++) {
         v1 = rig_start_with(scene.node, "ben", RIG_V1, "solo");
         v2 = rig_start_with(scene.node, "cleo", RIG_V2_EXTENDED, "solo=100");

@@ -36,7 +36,7 @@ static void check_name(struct world *world, const char *settings, bool is_public
         assert_contains(client_get(viewer, paths[i]).text, "\"" NAME "\"");
         struct answer answer = client_get(visitor, paths[i]);
         assert_int_equal(answer.status, 200);
-        assert_int_equal(strstr(answer.text, NAME) != NULL, is_public);
+        assert_int_equal(strstr(answer.text, NAME) != nullptr, is_public);
     }
     assert_string_equal(text_at(client_read(viewer, "work"), "node"), NAME);
     assert_string_equal(text_at(client_read(viewer, "payments"), "node"), NAME);
@@ -308,7 +308,7 @@ WORLD_TEST(tax_file_states_its_scope_without_changing_the_files_of_programs)
         struct command_output file = shoal_try(scene.node, "payouts --csv --format %s", formats[i]);
         assert_string_equal(file.out, shoal_run(scene.node, "payouts --csv --format %s %s",
                                                 formats[i], rig_address(scene.rig)));
-        assert_int_equal(strstr(file.error, scope) != NULL, i > 0);
+        assert_int_equal(strstr(file.error, scope) != nullptr, i > 0);
     }
 }
 

@@ -15,7 +15,7 @@ static struct answer get(const struct scene *scene, const char *document, const 
 static void ripen(const struct scene *scene)
 {
     coin_daemon_mine(scene->daemon, 100);
-    if (scene->aux_daemon != NULL)
+    if (scene->aux_daemon != nullptr)
         coin_daemon_mine(scene->aux_daemon, 100);
     world_advance(scene->world, MINUTE);
 }
@@ -122,9 +122,9 @@ static struct neighbours begin_neighbours(struct scene scene)
     struct rig *friend = rig_start(other, "ben");
     rig_submit(friend, SHARE_BLOCK);
     world_advance(scene.world, 10 * SECOND);
-    return (struct neighbours){scene, friend, coin_daemon_tip(scene.daemon).txid,
-                               scene.aux_daemon == NULL ? NULL
-                                                        : coin_daemon_tip(scene.aux_daemon).txid};
+    return (struct neighbours){
+        scene, friend, coin_daemon_tip(scene.daemon).txid,
+        scene.aux_daemon == nullptr ? nullptr : coin_daemon_tip(scene.aux_daemon).txid};
 }
 
 static void assert_only_named(const struct neighbours *both)

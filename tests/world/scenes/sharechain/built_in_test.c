@@ -21,7 +21,7 @@ static struct scene prepare(struct world *world, const char *name)
     struct scene scene = {.world = world};
     assert_true(pool_built_in_find(name, &scene.pool));
     scene.daemon = coin_daemon_new_built_in(world, "daemon", &scene.pool);
-    if (scene.pool.aux_chain != NULL)
+    if (scene.pool.aux_chain != nullptr)
         scene.aux_daemon = coin_daemon_new(world, "aux-daemon", scene.pool.aux_chain->params.name);
     scene.node = add_node(&scene, "node");
     return scene;

@@ -83,7 +83,7 @@ static const char *pay(const struct owner *owner, const char *name, const char *
 static size_t count_in(const char *text, const char *part)
 {
     size_t count = 0;
-    for (; (text = strstr(text, part)) != NULL; text++)
+    for (; (text = strstr(text, part)) != nullptr; text++)
         count++;
     return count;
 }
@@ -111,7 +111,7 @@ WORLD_TEST(each_payment_is_listed_once_after_any_changes_of_the_pool)
     struct coin_daemon *daemon = owner.scene.daemon;
     const char *ana = rig_address(owner.scene.rig), *second = add_pool(world, daemon, "second");
     const char *third = add_pool(world, daemon, "third");
-    const char *paid[5] = {pay(&owner, "ben", "solo"), pay(&owner, "ana.rig", NULL)};
+    const char *paid[5] = {pay(&owner, "ben", "solo"), pay(&owner, "ana.rig", nullptr)};
     const char *txid = text_at(payments_of(&owner, ana), "payments.0.txid");
     double work = work_of(&owner, ana);
 
@@ -122,15 +122,15 @@ WORLD_TEST(each_payment_is_listed_once_after_any_changes_of_the_pool)
     assert_int_equal(count_at(client_read(owner.admin, "payouts/history"), "blocks"), 0);
     struct json_value luck = client_read(owner.admin, "luck");
     assert_false(json_is_present(json_get(json_get(luck, "round"), "last_block_at")));
-    paid[2] = pay(&owner, "ana.rig", NULL);
+    paid[2] = pay(&owner, "ana.rig", nullptr);
     work = work_of(&owner, ana);
     change(&owner, owner.first, daemon);
     assert_true(work_of(&owner, ana) == work);
     assert_int_equal(count_at(client_read(owner.admin, "payouts/history"), "blocks"), 1);
     assert_int_equal(integer_at(client_read(owner.admin, "luck"), "spans.2.found_here"), 1);
-    paid[3] = pay(&owner, "ana.rig", NULL);
+    paid[3] = pay(&owner, "ana.rig", nullptr);
     change(&owner, third, daemon);
-    paid[4] = pay(&owner, "ana.rig", NULL);
+    paid[4] = pay(&owner, "ana.rig", nullptr);
 
     const char *file = tax_file(node); // ben has not mined in this pool
     const char *own_file =
@@ -154,9 +154,9 @@ WORLD_TEST(each_block_and_payment_is_notified_once)
     struct owner owner = begin(scene_prepare(world));
     struct coin_daemon *daemon = owner.scene.daemon;
     const char *second = add_pool(world, daemon, "second");
-    pay(&owner, "ana.rig", NULL);
+    pay(&owner, "ana.rig", nullptr);
     change(&owner, second, daemon);
-    pay(&owner, "ana.rig", NULL);
+    pay(&owner, "ana.rig", nullptr);
     coin_daemon_mine(daemon, 6);
     world_advance(world, 11 * MINUTE);
     size_t payments = inbox_count(owner.hook, "\"event\":\"payment\"");
@@ -175,8 +175,8 @@ WORLD_TEST(block_that_is_orphaned_after_the_change_pays_in_no_later_pool)
     struct coin_daemon *scrypt = coin_daemon_new(world, "scrypt", "devchain-scrypt");
     const char *second = add_pool(world, daemon, "second"),
                *third = add_pool(world, scrypt, "third");
-    const char *kept = pay(&owner, "ana.rig", NULL);
-    const char *lost[] = {pay(&owner, "ana.rig", NULL), pay(&owner, "ben", "solo")};
+    const char *kept = pay(&owner, "ana.rig", nullptr);
+    const char *lost[] = {pay(&owner, "ana.rig", nullptr), pay(&owner, "ben", "solo")};
     change(&owner, third, scrypt);
     assert_contains(tax_file(owner.scene.node), lost[0]);
     change(&owner, second, daemon);
@@ -200,7 +200,7 @@ static const char *wrapped(struct world *world, const char *chain, uint8_t numbe
     return world_text(world, "%s", text);
 }
 
-// The miner has a job, or NULL if its login is refused.
+// The miner has a job, or nullptr if its login is refused.
 static struct rig *log_in(struct shoal *node, const struct coin_daemon *daemon, const char *address,
                           enum rig_protocol protocol)
 {
@@ -212,7 +212,7 @@ static struct rig *log_in(struct shoal *node, const struct coin_daemon *daemon, 
                 &(struct rig_options){.name = "old", .address = address, .protocol = protocol});
     rig_move(rig, node);
     if (!rig_connect(rig))
-        return NULL;
+        return nullptr;
     world_until(world, rig_has_job(rig), MINUTE);
     return rig;
 }
@@ -272,7 +272,7 @@ WORLD_TEST(coins_of_an_earlier_pool_keep_their_unit_and_price)
     struct coin_daemon *daemon = coin_daemon_new(world, "sha", "devchain");
     const char *ana = rig_address(owner.scene.rig), *aux = rig_aux_address(owner.scene.rig);
     const char *second = add_pool(world, daemon, "second");
-    const char *earlier = pay(&owner, "ana.rig", NULL);
+    const char *earlier = pay(&owner, "ana.rig", nullptr);
     const char *earlier_aux = text_at(payments_of(&owner, aux), "payments.0.id");
     double work = work_of(&owner, ana);
     coin_daemon_mine(daemon, 3); // other blocks at the same heights
@@ -425,7 +425,7 @@ WORLD_TEST(store_that_knows_only_the_first_visit_to_a_pool_does_not_close_the_ga
     struct coin_daemon *scrypt = coin_daemon_new(world, "scrypt", "devchain-scrypt");
     change(&owner, add_pool(world, scrypt, "second"), scrypt);
     change(&owner, owner.first, owner.scene.daemon);
-    const char *block = pay(&owner, "ana.rig", NULL);
+    const char *block = pay(&owner, "ana.rig", nullptr);
     change(&owner, add_pool(world, scrypt, "third"), scrypt);
     shoal_stop(node);
     assert_int_equal(unlink(world_text(world, "%s/chain/%s.mdb", shoal_data(node), owner.first)),
@@ -459,7 +459,7 @@ WORLD_TEST(owner_and_guest_keep_their_roles_in_later_pools)
     struct owner owner = begin(scene_prepare(world));
     struct shoal *node = owner.scene.node;
     struct coin_daemon *daemon = owner.scene.daemon;
-    const char *own = pay(&owner, "ana.rig", NULL);
+    const char *own = pay(&owner, "ana.rig", nullptr);
     shoal_configure(node, "stratum-public = 1");
     change(&owner, add_pool(world, daemon, "second"), daemon);
     struct rig *guest =
@@ -565,7 +565,7 @@ WORLD_TEST(full_node_is_new_only_in_a_pool_of_another_coin)
                     world_text(world, "{'pool':'%s','url':'%s'}", pools[i], url));
         world_advance(world, 3 * MINUTE);
         assert_int_equal(shoal_logged(node, "pool changed"), i + 1);
-        assert_int_equal(strstr(alerts_of(node), "\"code\":\"daemon\"") != NULL, i == 0);
+        assert_int_equal(strstr(alerts_of(node), "\"code\":\"daemon\"") != nullptr, i == 0);
     }
 }
 
@@ -608,7 +608,7 @@ static const char *advised_line(struct world *world, const char *text)
 {
     const char *line = strstr(text, "leave-pool = ");
     assert_non_null(line);
-    while (strstr(line + 1, "leave-pool = ") != NULL)
+    while (strstr(line + 1, "leave-pool = ") != nullptr)
         line = strstr(line + 1, "leave-pool = ");
     return world_text(world, "%.29s", line);
 }
@@ -623,9 +623,9 @@ WORLD_TEST(pool_of_a_file_changes_as_settings_and_the_start_advise)
 {
     struct scene scene = begin_with_file(world);
     struct shoal *node = scene.node;
-    struct owner owner = {scene, client_with_role(node, "admin"), NULL, pool_id(node)};
+    struct owner owner = {scene, client_with_role(node, "admin"), nullptr, pool_id(node)};
     const char *second = add_pool(world, scene.daemon, "second");
-    const char *paid[2] = {pay(&owner, "ana.rig", NULL)};
+    const char *paid[2] = {pay(&owner, "ana.rig", nullptr)};
     struct answer refusal =
         client_post(owner.admin, "settings/pool", world_text(world, "{'pool':'%s'}", second));
     assert_int_equal(refusal.status, 409);
@@ -637,7 +637,7 @@ WORLD_TEST(pool_of_a_file_changes_as_settings_and_the_start_advise)
     shoal_start(node);
     world_until(world, node_peers(node) == 1, MINUTE);
     scene_await_work(node);
-    paid[1] = pay(&owner, "ana.rig", NULL);
+    paid[1] = pay(&owner, "ana.rig", nullptr);
 
     shoal_stop(node);
     shoal_configure(node, "pool = %s.pool\nfirst-node = 1", shoal_data(node));
@@ -905,7 +905,7 @@ WORLD_TEST(store_that_loses_its_pool_at_a_change_of_coin_is_not_used_for_the_new
 {
     struct owner owner = begin(scene_prepare(world));
     struct coin_daemon *scrypt = coin_daemon_new(world, "scrypt", "devchain-scrypt");
-    pay(&owner, "ana.rig", NULL);
+    pay(&owner, "ana.rig", nullptr);
     const char *second = add_pool(world, scrypt, "second");
     assert_true(damage_store(owner.scene.node, DAMAGE_PAYMENTS, 0));
     change(&owner, second, scrypt);
@@ -918,7 +918,8 @@ WORLD_TEST(gap_that_a_return_has_closed_stays_closed_in_the_pool_of_another_coin
     struct owner owner = begin(scene_prepare(world));
     struct shoal *node = owner.scene.node;
     struct coin_daemon *scrypt = coin_daemon_new(world, "scrypt", "devchain-scrypt");
-    const char *block = pay(&owner, "ana.rig", NULL), *second = add_pool(world, scrypt, "second");
+    const char *block = pay(&owner, "ana.rig", nullptr),
+               *second = add_pool(world, scrypt, "second");
     change(&owner, second, scrypt);
     shoal_stop(node);
     damage_first_payment(world_text(world, "%s/chain/%s.mdb", shoal_data(node), owner.first));

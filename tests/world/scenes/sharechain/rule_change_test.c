@@ -21,7 +21,7 @@ static struct shoal *join(const struct scene *scene, const char *name, uint32_t 
 static bool warns(struct shoal *node, const char *height)
 {
     const char *status = shoal_run(node, "status");
-    return strstr(status, world_text(shoal_world(node), WARNING "%s", height)) != NULL;
+    return strstr(status, world_text(shoal_world(node), WARNING "%s", height)) != nullptr;
 }
 
 // Three nodes of another release.

@@ -45,7 +45,7 @@ static void mine(struct cluster *cluster, struct rig *rigs[4])
 
 WORLD_TEST(standings_rank_the_miners_of_all_nodes_with_their_teams)
 {
-    static const char *const teams[] = {"reef", "atoll", NULL, NULL};
+    static const char *const teams[] = {"reef", "atoll", nullptr, nullptr};
     struct rig *rigs[4];
     struct cluster cluster = cluster_begin(world, 2);
     scene_wake_pool(&cluster.scene);
@@ -58,8 +58,8 @@ WORLD_TEST(standings_rank_the_miners_of_all_nodes_with_their_teams)
         assert_int_equal(integer_at(row, "shares"), 5 - i);
         assert_int_equal(integer_at(row, "blocks"), i == 0 ? 1 : 0);
         assert_float_equal(number_at(row, "part"), (double)(5 - i) / 14, 0.01);
-        assert_true(teams[i] == NULL ? json_is_null(value_at(row, "team"))
-                                     : json_text_equals(value_at(row, "team"), teams[i]));
+        assert_true(teams[i] == nullptr ? json_is_null(value_at(row, "team"))
+                                        : json_text_equals(value_at(row, "team"), teams[i]));
     }
     struct json_value ranked = shoal_ask(cluster.nodes[1], "teams");
     assert_int_equal(count_at(ranked, "teams"), 2);

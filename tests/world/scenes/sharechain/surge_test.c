@@ -94,7 +94,7 @@ static void assert_credited(const struct site *site, size_t count, int64_t from)
     for (size_t i = 0; i < count; i++) {
         char id[65];
         hash_to_hex(&site->grains[i], id);
-        if (strstr(text, id) == NULL)
+        if (strstr(text, id) == nullptr)
             fail_msg("the share %s has no credit", id);
     }
 }

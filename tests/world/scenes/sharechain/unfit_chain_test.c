@@ -17,7 +17,7 @@ uint64_t __wrap_store_pending_bytes(const struct store *store)
 enum mint_result __wrap_sharechain_mint(struct sharechain *chain, const struct mint_spec *spec,
                                         struct mint **result)
 {
-    *result = NULL;
+    *result = nullptr;
     return lacks_window && !spec->is_alone ? MINT_WINDOW_INCOMPLETE
                                            : __real_sharechain_mint(chain, spec, result);
 }

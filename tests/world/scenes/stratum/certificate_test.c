@@ -20,7 +20,7 @@
 #define EXPIRY_METRIC "shoal_certificate_expiry_timestamp_seconds"
 
 struct signing {
-    const char *secret, *server; // NULL: SECRET; the node's key
+    const char *secret, *server; // nullptr: SECRET; the node's key
     int64_t from_ms, until_ms;   // counted from now
 };
 
@@ -51,9 +51,9 @@ static int64_t now_s(struct world *world)
 static const char *sign(struct shoal *node, struct signing signing)
 {
     struct world *world = shoal_world(node);
-    const char *key = signing.secret != NULL ? signing.secret : SECRET;
+    const char *key = signing.secret != nullptr ? signing.secret : SECRET;
     const char *server =
-        signing.server != NULL ? signing.server : shoal_run(node, "certificate request");
+        signing.server != nullptr ? signing.server : shoal_run(node, "certificate request");
     uint8_t secret[CURVE_SECRET_SIZE];
     char text[V2_CERTIFICATE_TEXT_SIZE];
     struct v2_whole_certificate whole = {
@@ -132,7 +132,7 @@ WORLD_TEST(key_moves_offline_and_back_while_miners_stay)
     struct stat status;
     write_file(file_of(node, "authority.key"), SECRET);
     scene_start(&scene);
-    struct rig *rig = rig_start_with(node, "ben.v2", RIG_V2_STANDARD, NULL);
+    struct rig *rig = rig_start_with(node, "ben.v2", RIG_V2_STANDARD, nullptr);
     assert_true(json_is_null(value_at(shoal_ask(node, "status"), "stratum.certificate")));
     const char *server = shoal_run(node, "certificate request");
     assert_string_equal(shoal_run(node, "certificate request"), server);
@@ -168,7 +168,7 @@ WORLD_TEST(expiry_is_notified_in_time_and_a_renewal_ends_it)
     struct scene scene =
         begin_offline(world, (struct signing){.from_ms = -75 * MINUTE, .until_ms = 45 * MINUTE});
     struct shoal *node = scene.node;
-    struct rig *rig = rig_start_with(node, "ben.v2", RIG_V2_STANDARD, NULL);
+    struct rig *rig = rig_start_with(node, "ben.v2", RIG_V2_STANDARD, nullptr);
     assert_int_equal((int64_t)client_metric(client_new(node, "monitor"), EXPIRY_METRIC), until_s);
     world_advance(world, 4 * MINUTE);
     assert_string_equal(problem_of(node), "");
@@ -269,7 +269,7 @@ WORLD_TEST(reload_names_the_cause_as_long_as_the_status_has_the_problem)
 
 static bool is_request_warned(struct shoal *node)
 {
-    return strstr(shoal_try(node, "certificate request").error, "cannot start") != NULL;
+    return strstr(shoal_try(node, "certificate request").error, "cannot start") != nullptr;
 }
 
 WORLD_TEST(request_warns_while_the_node_could_not_start)

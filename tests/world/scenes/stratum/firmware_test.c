@@ -15,7 +15,7 @@
 #define AUX_BITS     0x1e1fffffu
 
 struct machine_type {
-    const char *model; // NULL ends a list
+    const char *model; // nullptr ends a list
     enum rig_protocol protocol;
     double hashrate;
 };
@@ -30,12 +30,12 @@ static const struct machine_type sha256_machines[] = {{"Bitaxe", RIG_V1, 1e12},
                                                       {"Whatsminer", RIG_V1, 1e12},
                                                       {"bosminer", RIG_V1, 1e12},
                                                       {"NerdQAxe", RIG_V1, 1e12},
-                                                      {NULL, RIG_ANY, 0}};
+                                                      {nullptr, RIG_ANY, 0}};
 // Only the firmware of the L3+ is open. The others stand for what closed firmware may do.
 static const struct machine_type scrypt_machines[] = {{"L3+", RIG_V1, 2e12},
                                                       {"Avalon", RIG_V1, 2e12},
                                                       {"Bitaxe", RIG_V2_EXTENDED, 1e12},
-                                                      {NULL, RIG_ANY, 0}};
+                                                      {nullptr, RIG_ANY, 0}};
 
 struct hall {
     struct scene scene;
@@ -110,7 +110,7 @@ static struct machine *add_machine(struct hall *hall, struct machine_type type, 
 
 static void add_machines(struct hall *hall, const struct machine_type *types, const char *options)
 {
-    for (; types->model != NULL; types++)
+    for (; types->model != nullptr; types++)
         add_machine(hall, *types, options);
 }
 

@@ -40,7 +40,7 @@ WORLD_TEST(channels_mine_on_when_the_clock_of_the_daemon_is_behind)
     world_advance(world, MINUTE);
     host_set_clock(world_host(world, "daemon"), -20 * SECOND);
     scene_start(&scene);
-    start_rigs(&scene, NULL, rigs);
+    start_rigs(&scene, nullptr, rigs);
     world_advance(world, 5 * SECOND);
     rig_submit(rigs[1], SHARE_BLOCK); // an empty job follows, then the full one
     world_advance(world, SECOND);
@@ -56,7 +56,7 @@ WORLD_TEST(channels_mine_on_after_their_return_from_a_fall_back_pool)
     struct foreign_pool *other = foreign_pool_new(world, "other");
     shoal_configure(scene.node, "upstream-url = %s\nupstream-back = 10", foreign_pool_url(other));
     scene_start(&scene);
-    start_rigs(&scene, NULL, rigs);
+    start_rigs(&scene, nullptr, rigs);
     coin_daemon_stop(scene.daemon);
     world_until(world, rig_works_on(rigs[1], foreign_pool_tip(other)), MINUTE);
     coin_daemon_start(scene.daemon);
@@ -69,7 +69,7 @@ WORLD_TEST(channels_mine_on_after_a_live_upgrade)
 {
     struct scene scene = scene_begin(world);
     struct rig *rigs[RIGS];
-    start_rigs(&scene, NULL, rigs);
+    start_rigs(&scene, nullptr, rigs);
     assert_true(shoal_upgrade(scene.node));
     world_advance(world, 8 * SECOND);
     assert_mine_after_a_link(&scene, rigs);
@@ -79,7 +79,7 @@ WORLD_TEST(channel_returns_to_the_time_of_the_daemon_after_an_empty_job_of_a_fas
 {
     struct scene scene = scene_begin(world);
     struct rig *rigs[RIGS];
-    start_rigs(&scene, NULL, rigs);
+    start_rigs(&scene, nullptr, rigs);
     host_set_clock(shoal_host(scene.node), 5 * MINUTE);
     rig_submit(scene.rig, SHARE_BLOCK);
     world_advance(world, 40 * SECOND);

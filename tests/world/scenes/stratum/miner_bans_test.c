@@ -123,7 +123,7 @@ WORLD_TEST(ban_of_a_home_device_is_told_with_its_reason_and_the_worker)
     assert_string_equal(text_at(status, "verdict.code"), "miner_banned");
     assert_string_equal(text_at(status, "verdict.severity"), "loss");
     assert_null(strstr(text_at(status, "alerts.0.advice"), STRATUM_ROLLING_ADVICE));
-    const char *texts[] = {shoal_run(home.scene.node, "status"), NULL};
+    const char *texts[] = {shoal_run(home.scene.node, "status"), nullptr};
     world_until(world, inbox_count(home.hook, BANNED) == 1, 2 * MINUTE);
     texts[1] = text_at(inbox_messages(home.hook, BANNED), "0.body.text");
     for (size_t i = 0; i < 2; i++) {
@@ -259,7 +259,7 @@ WORLD_TEST_V1(device_that_is_banned_again_and_again_is_one_problem, "one protoco
                               .step_ms = 3 * MINUTE,
                               .span_ms = 30 * MINUTE};
     lasting_keep("miner_banned", &lasting);
-    lasting.step = NULL;
+    lasting.step = nullptr;
     lasting.span_ms = 5 * MINUTE;
     lasting_end("miner_banned", &lasting);
 }

@@ -32,13 +32,13 @@ static struct home begin(struct world *world, const char *configuration)
     return home;
 }
 
-// With `code` NULL, any loss counts.
+// With `code` nullptr, any loss counts.
 static bool has_loss(const struct home *home, const char *code)
 {
     struct json_value alert = json_first(json_get(shoal_ask(home->node, "status"), "alerts"));
     for (; json_exists(alert); alert = json_next(alert)) {
         if (json_text_equals(json_get(alert, "severity"), "loss") &&
-            (code == NULL || json_text_equals(json_get(alert, "code"), code)))
+            (code == nullptr || json_text_equals(json_get(alert, "code"), code)))
             return true;
     }
     return false;
@@ -52,7 +52,7 @@ static int keep_dialing(const struct home *home, struct rig *rig, int minutes)
         if (!rig_is_connected(rig))
             rig_dial(rig);
         world_advance(home->world, MINUTE);
-        losses += has_loss(home, NULL);
+        losses += has_loss(home, nullptr);
     }
     return losses;
 }
@@ -69,7 +69,7 @@ WORLD_TEST(miner_that_only_logs_in_has_stopped)
     static const int periods[] = {1, 2, 9};
     struct home home = begin(world, "");
     for (size_t i = 0; i < 3; i++) {
-        struct rig *rig = start_miner(&home, world_text(world, "owner%zu.rig", i), NULL);
+        struct rig *rig = start_miner(&home, world_text(world, "owner%zu.rig", i), nullptr);
         for (int minute = 1; minute <= 30; minute++) {
             rig_disconnect(rig);
             if (minute % periods[i] == 0)
@@ -143,7 +143,7 @@ WORLD_TEST(miner_that_no_fall_back_pool_suits_is_a_loss_until_it_has_work)
     foreign_pool_settings(home.pool)->habits.suggestion = FOREIGN_ANNOUNCES;
     keep_dialing(&home, rig, 5);
     assert_true(rig_works_on(rig, foreign_pool_tip(home.pool)));
-    assert_false(has_loss(&home, NULL));
+    assert_false(has_loss(&home, nullptr));
     lasting_end("miner_unserved", &lasting);
 }
 
@@ -157,7 +157,7 @@ static struct lasting with_slow_miner(const struct home *home, const char *passw
 WORLD_TEST(only_work_solves_a_pause)
 {
     struct home home = begin(world, "");
-    const struct lasting lasting = with_slow_miner(&home, NULL);
+    const struct lasting lasting = with_slow_miner(&home, nullptr);
     coin_daemon_stop(home.daemon);
     lasting_keep("paused", &lasting);
     coin_daemon_start(home.daemon);
@@ -167,7 +167,7 @@ WORLD_TEST(only_work_solves_a_pause)
 WORLD_TEST(only_own_work_ends_the_fall_back)
 {
     struct home home = begin(world, "upstream-url = old:3333");
-    const struct lasting lasting = with_slow_miner(&home, NULL);
+    const struct lasting lasting = with_slow_miner(&home, nullptr);
     coin_daemon_stop(home.daemon);
     lasting_keep("upstream", &lasting);
     coin_daemon_start(home.daemon);
@@ -199,15 +199,15 @@ WORLD_TEST(unsuited_pool_that_is_added_in_an_outage_solves_nothing)
     assert_int_equal(keep_dialing(&home, rig, 20), 20);
     assert_int_equal(inbox_count(home.hook, SOLVED), 0);
     coin_daemon_start(home.daemon);
-    world_until(world, !has_loss(&home, NULL), MINUTE);
+    world_until(world, !has_loss(&home, nullptr), MINUTE);
     world_until(world, inbox_count(home.hook, SOLVED) == 1, 2 * MINUTE);
 }
 
 WORLD_TEST(refused_name_is_a_loss_while_other_miners_work)
 {
     struct home home = begin(world, "upstream-url = old:3333");
-    struct rig *rig = start_miner(&home, "ana.rig", NULL);
-    struct rig *other = start_miner(&home, "ben.rig", NULL);
+    struct rig *rig = start_miner(&home, "ana.rig", nullptr);
+    struct rig *other = start_miner(&home, "ben.rig", nullptr);
     foreign_pool_settings(home.pool)->refused_user = rig_user(rig);
     coin_daemon_stop(home.daemon);
     assert_true(keep_dialing(&home, other, 10) >= 7);
@@ -224,8 +224,8 @@ WORLD_TEST(refused_name_is_a_loss_while_other_miners_work)
 WORLD_TEST(upgrade_does_not_solve_a_refused_name)
 {
     struct home home = begin(world, "upstream-url = old:3333");
-    struct rig *rig = start_miner(&home, "ana.rig", NULL);
-    start_miner(&home, "ben.rig", NULL);
+    struct rig *rig = start_miner(&home, "ana.rig", nullptr);
+    start_miner(&home, "ben.rig", nullptr);
     foreign_pool_settings(home.pool)->refused_user = rig_user(rig);
     coin_daemon_stop(home.daemon);
     keep_dialing(&home, rig, 20);
@@ -243,13 +243,13 @@ WORLD_TEST(logins_of_a_stranger_at_the_open_port_are_no_loss)
         {.name = "ana.off", .host = "far", .password = MINIMUM},
         {.name = "ana.rig", .host = "far", .password = MINIMUM}};
     struct home home = begin(world, "upstream-url = old:3333");
-    struct rig *own = start_miner(&home, "ana.rig", NULL);
-    rig_disconnect(start_miner(&home, "ana.off", NULL));
+    struct rig *own = start_miner(&home, "ana.rig", nullptr);
+    rig_disconnect(start_miner(&home, "ana.off", nullptr));
     coin_daemon_stop(home.daemon);
     keep_dialing(&home, own, 3);
     for (size_t i = 0; i < 4; i++) {
         struct rig *rig = rig_new(home.node, &strangers[i]);
-        foreign_pool_settings(home.pool)->refused_user = i == 0 ? rig_user(rig) : NULL;
+        foreign_pool_settings(home.pool)->refused_user = i == 0 ? rig_user(rig) : nullptr;
         rig_submit(own, SHARE_FOREIGN);
         assert_int_equal(keep_dialing(&home, rig, 3), 0);
         assert_false(rig_has_job(rig));
@@ -270,7 +270,7 @@ static struct rig *start_miner_at(const struct home *home, const char *host)
 WORLD_TEST(name_of_an_absent_worker_does_not_make_a_stranger_a_loss)
 {
     struct home home = begin(world, "upstream-url = old:3333");
-    rig_disconnect(start_miner(&home, "ana.rig", NULL));
+    rig_disconnect(start_miner(&home, "ana.rig", nullptr));
     shoal_stop(home.node);
     coin_daemon_stop(home.daemon);
     shoal_start(home.node);
@@ -282,7 +282,7 @@ WORLD_TEST(name_of_an_absent_worker_does_not_make_a_stranger_a_loss)
 WORLD_TEST(miner_from_the_internet_without_work_is_a_notified_warning)
 {
     struct home home = begin(world, "upstream-url = old:3333");
-    struct rig *other = start_miner(&home, "ben.rig", NULL);
+    struct rig *other = start_miner(&home, "ben.rig", nullptr);
     struct rig *rig = start_miner_at(&home, "far");
     rig_disconnect(rig);
     coin_daemon_stop(home.daemon);

@@ -7,7 +7,7 @@ WORLD_TEST(block_of_a_miner_that_spells_solo_in_another_way_pays_it_alone)
     scene_share_payouts(&scene);
     struct rig *rigs[] = {
         rig_start_with(scene.node, "ben", RIG_ANY, "c=BTC;m=SOLO"),
-        rig_start_with(scene.node, "cleo.rig@solo", RIG_ANY, NULL),
+        rig_start_with(scene.node, "cleo.rig@solo", RIG_ANY, nullptr),
         rig_start_with(scene.node, "dan", RIG_V2_EXTENDED, "team=reef+solo.miner1")};
     for (size_t i = 0; i < sizeof(rigs) / sizeof(rigs[0]); i++) {
         rig_submit(rigs[i], SHARE_BLOCK);

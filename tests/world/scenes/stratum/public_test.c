@@ -114,7 +114,7 @@ WORLD_TEST(visitors_get_no_list_of_a_private_pool_and_no_address_that_a_proxy_hi
 static void on_received(void *is_answered, struct net_connection *, const uint8_t *data,
                         size_t size)
 {
-    *(bool *)is_answered |= memmem(data, size, "mining.notify", 13) != NULL;
+    *(bool *)is_answered |= memmem(data, size, "mining.notify", 13) != nullptr;
 }
 
 static void on_closed(void *, struct net_connection *, const char *)

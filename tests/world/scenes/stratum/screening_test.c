@@ -14,7 +14,7 @@ static const char *const symptoms[DEVICE_OVERFLOWS] = {[OVERFLOW_SPOILS] = "send
 
 struct site {
     struct scene scene;
-    struct foreign_pool *other; // NULL: there is no fall-back pool
+    struct foreign_pool *other; // nullptr: there is no fall-back pool
     // Each model with Stratum V1, then with an extended channel.
     struct rig *rigs[2 * DEVICE_OVERFLOWS];
 };
@@ -38,7 +38,7 @@ static void add_payees(const struct scene *scene, int first, int end)
 
 static bool is_away(const struct site *site, const struct rig *rig)
 {
-    return site->other != NULL && rig_works_on(rig, foreign_pool_tip(site->other));
+    return site->other != nullptr && rig_works_on(rig, foreign_pool_tip(site->other));
 }
 
 static void mine(const struct site *site, int64_t ms)

@@ -78,7 +78,7 @@ WORLD_TEST(accepted_shares_survive_a_kill_right_after_their_answer)
     struct scene scene = scene_begin(world);
     const char *ids[3][2];
     for (enum rig_protocol i = RIG_V1; i <= RIG_V2_EXTENDED; i++) {
-        struct rig *rig = rig_start_with(scene.node, "ben", i, NULL);
+        struct rig *rig = rig_start_with(scene.node, "ben", i, nullptr);
         ids[i - RIG_V1][0] = rig_submit(rig, SHARE_LINK);
         ids[i - RIG_V1][1] = rig_submit(rig, SHARE_GRAIN);
         shoal_kill(scene.node);

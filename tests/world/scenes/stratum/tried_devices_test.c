@@ -243,7 +243,7 @@ static void set_failure(struct foreign_pool *pool, const struct rig *rig, enum f
                         bool is_on)
 {
     struct foreign_settings *settings = foreign_pool_settings(pool);
-    settings->refused_user = is_on && failure == REFUSES_NAME ? rig_user(rig) : NULL;
+    settings->refused_user = is_on && failure == REFUSES_NAME ? rig_user(rig) : nullptr;
     settings->fault = is_on && failure == SENDS_NO_JOB ? FOREIGN_SILENT : FOREIGN_WORKS;
     if (is_on)
         foreign_pool_stop(pool);

@@ -65,7 +65,7 @@ static const char *content_of(struct answer answer)
 {
     const char *now = strstr(answer.text, "\"now\":");
     assert_int_equal(answer.status, 200);
-    return now == NULL ? answer.text : strchr(now, ',');
+    return now == nullptr ? answer.text : strchr(now, ',');
 }
 
 WORLD_TEST(late_documents_and_files_arrive_whole)
@@ -128,7 +128,7 @@ WORLD_TEST(actions_and_backups_succeed_on_a_busy_machine)
     struct shoal *node = scene_begin(world).node;
     struct client *admin = client_with_role(node, "admin");
     occupy_processor(node, 50 * SECOND);
-    assert_int_equal(client_post(admin, "config/reload", NULL).status, 200);
+    assert_int_equal(client_post(admin, "config/reload", nullptr).status, 200);
     occupy_processor(node, 50 * SECOND);
     shoal_run(node, "backup %s/copy", world_folder(world));
     occupy_processor(node, 50 * SECOND);

@@ -155,8 +155,8 @@ static void write_lists(const struct access_fixture *fixture, struct buffer *out
 {
     const struct access_list list = {.access = fixture->access, .now = fixture->now};
     struct json_writer writer = json_writer_init(out);
-    struct sink accounts = sink_make(&sink_json, &writer, &access_accounts_schema, NULL);
-    struct sink tokens = sink_make(&sink_json, &writer, &access_tokens_schema, NULL);
+    struct sink accounts = sink_make(&sink_json, &writer, &access_accounts_schema, nullptr);
+    struct sink tokens = sink_make(&sink_json, &writer, &access_tokens_schema, nullptr);
     SINK_PUT(&accounts, &list);
     SINK_PUT(&tokens, &list);
 }
@@ -232,7 +232,7 @@ UNIT_TEST(new_password_of_oneself_needs_the_old_one, access_fixture_open, access
     assert_true(access_fixture_save(
         fixture,
         access_password_end(fixture->access, access_fixture_as(fixture, &alice), "alice", &job)));
-    access_fixture_cookie(fixture, session.id, NULL, &who);
+    access_fixture_cookie(fixture, session.id, nullptr, &who);
     assert_int_equal(who.role, API_PUBLIC); // sessions ended
     struct access_attempt attempt = {"alice", "a new password", "", "192.0.2.1"};
     struct access_login login;
@@ -400,17 +400,17 @@ UNIT_TEST(tokens_are_bounded_and_expired_ones_make_room, access_fixture_open, ac
 static void assert_damaged(struct access_fixture *fixture, const char *text, const char *why)
 {
     access_close(fixture->access);
-    fixture->access = NULL;
+    fixture->access = nullptr;
     FILE *file = fopen(fixture->path, "wb");
     assert_non_null(file);
     assert_true(fputs(text, file) >= 0);
     assert_int_equal(fchmod(fileno(file), 0600), 0);
     fclose(file);
     fixture->access = access_open(fixture->folder.path, &fixture->env, &fixture->error);
-    if (fixture->access != NULL)
+    if (fixture->access != nullptr)
         fail_msg("was taken: %s", text);
-    if (strstr(fixture->error.text, why) == NULL ||
-        strstr(fixture->error.text, fixture->path) == NULL)
+    if (strstr(fixture->error.text, why) == nullptr ||
+        strstr(fixture->error.text, fixture->path) == nullptr)
         fail_msg("\"%s\" instead of \"%s\"", fixture->error.text, why);
 }
 

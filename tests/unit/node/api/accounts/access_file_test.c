@@ -83,7 +83,7 @@ UNIT_TEST(each_wrong_member_is_named)
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         const struct error error = decode(make_file(1, 1), cases[i].old, cases[i].fresh);
-        if (strstr(error.text, cases[i].words) == NULL)
+        if (strstr(error.text, cases[i].words) == nullptr)
             fail_msg("%s: %s", cases[i].fresh, error.text);
     }
 }
@@ -98,6 +98,6 @@ UNIT_TEST(accounts_and_tokens_are_arrays_of_bounded_size)
     assert_non_null(strstr(decode(make_file(0, 1), "[]", "0").text, "exactly"));
     assert_non_null(strstr(decode(make_file(1, 0), "[]", "0").text, "exactly"));
     struct error error = {};
-    assert_false(access_book_decode("file", &(struct buffer){.failed = true}, NULL, &error));
+    assert_false(access_book_decode("file", &(struct buffer){.failed = true}, nullptr, &error));
     assert_non_null(strstr(error.text, "larger than"));
 }

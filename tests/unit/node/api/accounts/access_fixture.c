@@ -45,7 +45,7 @@ void access_fixture_reopen(struct access_fixture *fixture)
 {
     access_close(fixture->access);
     fixture->access = access_open(fixture->folder.path, &fixture->env, &fixture->error);
-    if (fixture->access == NULL)
+    if (fixture->access == nullptr)
         fail_msg("%s", fixture->error.text);
 }
 
@@ -65,7 +65,7 @@ struct access_change *access_fixture_as(struct access_fixture *fixture,
 bool access_fixture_save(struct access_fixture *fixture, bool is_planned)
 {
     struct access_change *change = &fixture->change;
-    bool is_saved = is_planned && access_change_save(fixture->access, change, NULL);
+    bool is_saved = is_planned && access_change_save(fixture->access, change, nullptr);
     if (is_saved)
         access_change_apply(fixture->access, change);
     access_change_clear(change);
@@ -123,8 +123,8 @@ enum access_result access_fixture_cookie(struct access_fixture *fixture, const c
 {
     char cookie[512];
     snprintf(cookie, sizeof(cookie), "theme=dark; shoal_session=%s; other=1", id);
-    struct access_credentials credentials = {"", cookie, "192.0.2.1", csrf != NULL,
-                                             csrf != NULL ? csrf : ""};
+    struct access_credentials credentials = {"", cookie, "192.0.2.1", csrf != nullptr,
+                                             csrf != nullptr ? csrf : ""};
     return check(fixture, &credentials, identity);
 }
 
@@ -156,7 +156,7 @@ char *access_fixture_log(const struct access_fixture *fixture)
 bool access_fixture_has_line(const struct access_fixture *fixture, const char *text)
 {
     char *log = access_fixture_log(fixture);
-    bool has = strstr(log, text) != NULL;
+    bool has = strstr(log, text) != nullptr;
     free(log);
     return has;
 }

@@ -25,7 +25,7 @@ static struct access_session sign_in(struct access_fixture *fixture, const char 
 static bool is_signed_in(struct access_fixture *fixture, const struct access_session *session)
 {
     struct api_identity who;
-    assert_int_equal(access_fixture_cookie(fixture, session->id, NULL, &who), ACCESS_GRANTED);
+    assert_int_equal(access_fixture_cookie(fixture, session->id, nullptr, &who), ACCESS_GRANTED);
     return who.role != API_PUBLIC;
 }
 
@@ -318,7 +318,7 @@ UNIT_TEST(change_without_its_line_in_the_log_leaves_no_file, access_fixture_open
     assert_false(access_fixture_save(fixture, true));
     assert_false(has_file(fixture, "other.new") || has_file(fixture, "accounts.json.new"));
     assert_false(
-        access_fixture_save(fixture, access_change_plan(as_local(fixture), NULL, "drain", "")));
+        access_fixture_save(fixture, access_change_plan(as_local(fixture), nullptr, "drain", "")));
     assert_null(access_open(fixture->folder.path, &fixture->env, &fixture->error));
     assert_non_null(strstr(fixture->error.text, "in use"));
     access_close(fixture->access);
@@ -335,7 +335,7 @@ UNIT_TEST(file_that_cannot_be_replaced_is_logged_as_a_failure, access_fixture_op
     struct access_fixture *fixture = *state;
     char path[TEST_PATH_SIZE];
     struct access_change *change = as_local(fixture);
-    access_change_plan(change, NULL, "settings", "");
+    access_change_plan(change, nullptr, "settings", "");
     snprintf(change->prepared, sizeof change->prepared, "%s",
              test_folder_file(&fixture->folder, "other", path));
     assert_false(access_fixture_save(fixture, true));
@@ -363,8 +363,8 @@ UNIT_TEST(list_counts_the_sessions_of_each_account, access_fixture_open, access_
     sign_in(fixture, "bob");
     struct buffer out = buffer_init_fixed((uint8_t *)text, sizeof text - 1);
     struct json_writer writer = json_writer_init(&out);
-    json_begin_object(&writer, NULL);
-    struct sink sink = sink_make(&sink_json, &writer, &access_accounts_schema, NULL);
+    json_begin_object(&writer, nullptr);
+    struct sink sink = sink_make(&sink_json, &writer, &access_accounts_schema, nullptr);
     const struct access_list list = {.access = fixture->access, .now = fixture->now};
     SINK_PUT(&sink, &list);
     assert_non_null(strstr(text, "\"sessions\":2},{\"name\":\"bob\""));

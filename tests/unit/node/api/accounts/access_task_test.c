@@ -39,7 +39,7 @@ static int set_up(void **state)
     access_fixture_open(&fixture);
     test->fixture = fixture;
     test->loop = net_loop_new();
-    pthread_mutex_init(&test->gate, NULL);
+    pthread_mutex_init(&test->gate, nullptr);
     sem_init(&test->freed, 0, 0);
     access_serve(test->fixture->access, test->loop);
     *state = test;
@@ -108,7 +108,7 @@ static void assert_answer(const struct test *test, int i, uint64_t ticket, int s
 
 static bool has_account(const struct test *test, const char *name)
 {
-    return access_account_find(test->fixture->access->book, name) != NULL;
+    return access_account_find(test->fixture->access->book, name) != nullptr;
 }
 
 UNIT_TEST(each_task_sees_what_the_one_before_has_changed, set_up, tear_down)
@@ -193,7 +193,7 @@ UNIT_TEST(close_reports_a_thread_that_is_still_blocked, set_up, tear_down)
     assert_true(net_lane_submit(access->tasks.reads, &task));
     sem_wait(&test->freed);
     bool is_idle = access_tasks_close(access, 0);
-    access->tasks.reads = access->tasks.writes = NULL;
+    access->tasks.reads = access->tasks.writes = nullptr;
     pthread_mutex_unlock(&test->gate);
     sem_wait(&test->freed);
     assert_false(is_idle);
@@ -293,7 +293,7 @@ UNIT_TEST(task_that_was_refused_before_its_turn_is_not_checked, set_up, tear_dow
 {
     struct test *test = *state;
     struct adding *adding = adding_new(test, "alice", 1);
-    api_problem_set(&adding->task.change.problem, 400, NULL, "refused");
+    api_problem_set(&adding->task.change.problem, 400, nullptr, "refused");
     test->awaited = 1;
     access_task_run(test->fixture->access, &adding->task);
     net_loop_run(test->loop);

@@ -26,7 +26,7 @@ static void make_token(struct access_fixture *fixture, enum api_role role, int64
 static void assert_nobody(struct access_fixture *fixture, const char *cookie)
 {
     struct api_identity who;
-    assert_int_equal(access_fixture_cookie(fixture, cookie, NULL, &who), ACCESS_GRANTED);
+    assert_int_equal(access_fixture_cookie(fixture, cookie, nullptr, &who), ACCESS_GRANTED);
     assert_int_equal(who.role, API_PUBLIC);
     assert_string_equal(who.name, "");
     assert_int_equal(who.session, 0);
@@ -53,7 +53,7 @@ UNIT_TEST(password_opens_a_session_with_the_role_of_the_account, access_fixture_
                                    &fixture->change.problem));
     password_job_run(&login.job); // the one with the real cost
     assert_true(access_fixture_enter(fixture, &login, &session));
-    assert_int_equal(access_fixture_cookie(fixture, session.id, NULL, &who), ACCESS_GRANTED);
+    assert_int_equal(access_fixture_cookie(fixture, session.id, nullptr, &who), ACCESS_GRANTED);
     assert_int_equal(who.role, API_OPERATOR);
     assert_string_equal(who.name, "alice");
     assert_string_equal(who.address, "192.0.2.1");
@@ -125,7 +125,7 @@ static size_t lines_of_nobody(const struct access_fixture *fixture)
 {
     char *log = access_fixture_log(fixture);
     size_t count = 0;
-    for (const char *at = log; (at = strstr(at, "(unknown)")) != NULL; at++)
+    for (const char *at = log; (at = strstr(at, "(unknown)")) != nullptr; at++)
         count++;
     free(log);
     return count;
@@ -347,7 +347,7 @@ UNIT_TEST(session_of_another_server_beside_ours_does_no_harm, access_fixture_ope
     access_fixture_add(fixture, "alice", API_ADMIN);
     enter(fixture, &session);
     snprintf(cookie, sizeof(cookie), "%064d; shoal_session=%s", 7, session.id);
-    assert_int_equal(access_fixture_cookie(fixture, cookie, NULL, &who), ACCESS_GRANTED);
+    assert_int_equal(access_fixture_cookie(fixture, cookie, nullptr, &who), ACCESS_GRANTED);
     assert_int_equal(who.role, API_ADMIN);
 }
 
@@ -378,7 +378,7 @@ UNIT_TEST(session_ends_when_it_is_not_used_and_at_its_age, access_fixture_open,
     access_fixture_add(fixture, "alice", API_ADMIN);
     enter(fixture, &session);
     access_fixture_pass(fixture, ACCESS_SESSION_IDLE_S - 1);
-    assert_int_equal(access_fixture_cookie(fixture, session.id, NULL, &who), ACCESS_GRANTED);
+    assert_int_equal(access_fixture_cookie(fixture, session.id, nullptr, &who), ACCESS_GRANTED);
     assert_int_equal(who.role, API_ADMIN);
     assert_true(access_is_current(fixture->access, &who, fixture->now));
     access_fixture_pass(fixture, ACCESS_SESSION_IDLE_S);
@@ -388,7 +388,7 @@ UNIT_TEST(session_ends_when_it_is_not_used_and_at_its_age, access_fixture_open,
     enter(fixture, &session);
     for (int64_t i = 0; i < ACCESS_SESSION_MAX_S / 1000; i++) {
         access_fixture_pass(fixture, 1000);
-        access_fixture_cookie(fixture, session.id, NULL, &who);
+        access_fixture_cookie(fixture, session.id, nullptr, &who);
         assert_int_equal(who.role, API_ADMIN);
     }
     access_fixture_pass(fixture, 1000);
@@ -426,11 +426,11 @@ UNIT_TEST(sessions_are_bounded_and_the_unused_one_goes, access_fixture_open, acc
         assert_true(access_fixture_login(fixture, name, true, "", &sessions[i]));
     }
     access_fixture_pass(fixture, 1);
-    access_fixture_cookie(fixture, sessions[0].id, NULL, &who); // used now
+    access_fixture_cookie(fixture, sessions[0].id, nullptr, &who); // used now
     enter(fixture, &more);
-    access_fixture_cookie(fixture, sessions[0].id, NULL, &who);
+    access_fixture_cookie(fixture, sessions[0].id, nullptr, &who);
     assert_int_equal(who.role, API_VIEWER);
-    access_fixture_cookie(fixture, more.id, NULL, &who);
+    access_fixture_cookie(fixture, more.id, nullptr, &who);
     assert_int_equal(who.role, API_VIEWER);
     assert_nobody(fixture, sessions[1].id);
 }
@@ -450,12 +450,12 @@ UNIT_TEST(who_signs_in_again_and_again_ends_his_own_sessions, access_fixture_ope
     enter(fixture, &second);
     for (size_t i = 0; i < ACCESS_SESSIONS_MAX; i++) {
         access_fixture_pass(fixture, 1);
-        access_fixture_cookie(fixture, second.id, NULL, &who); // used now
+        access_fixture_cookie(fixture, second.id, nullptr, &who); // used now
         enter(fixture, &more);
     }
-    access_fixture_cookie(fixture, admin.id, NULL, &who);
+    access_fixture_cookie(fixture, admin.id, nullptr, &who);
     assert_int_equal(who.role, API_ADMIN);
-    access_fixture_cookie(fixture, second.id, NULL, &who);
+    access_fixture_cookie(fixture, second.id, nullptr, &who);
     assert_int_equal(who.role, API_VIEWER);
     assert_nobody(fixture, first.id);
 }

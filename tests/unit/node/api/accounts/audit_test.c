@@ -65,7 +65,7 @@ int fstat(int fd, struct stat *status)
 static void reopen(struct fixture *fixture, uint64_t size_max)
 {
     struct error error;
-    assert_true(fixture->writer == NULL || net_lane_wait(fixture->writer, WAIT_MS));
+    assert_true(fixture->writer == nullptr || net_lane_wait(fixture->writer, WAIT_MS));
     net_lane_free(fixture->writer, WAIT_MS);
     audit_close(fixture->audit);
     fixture->writer = net_lane_new(&(struct net_lane_options){.load_max = 65536});
@@ -109,8 +109,8 @@ static const char *list(struct fixture *fixture, uint64_t from, uint64_t limit)
 {
     buffer_reset(&fixture->text);
     struct json_writer writer = json_writer_init(&fixture->text);
-    json_begin_object(&writer, NULL);
-    struct sink sink = sink_make(&sink_json, &writer, &audit_schema, NULL);
+    json_begin_object(&writer, nullptr);
+    struct sink sink = sink_make(&sink_json, &writer, &audit_schema, nullptr);
     audit_list(fixture->audit, from, limit, &sink);
     json_end_object(&writer);
     write_u8(&fixture->text, '\0');
@@ -282,7 +282,7 @@ UNIT_TEST(full_disk_leaves_no_half_of_a_line, set_up, tear_down)
 UNIT_TEST(folder_that_is_not_there_is_said)
 {
     struct error error;
-    assert_null(audit_open("/nowhere/at/all/audit.log", AUDIT_SIZE_MAX, NULL, &error));
+    assert_null(audit_open("/nowhere/at/all/audit.log", AUDIT_SIZE_MAX, nullptr, &error));
     assert_non_null(strstr(error.text, "/nowhere/at/all/audit.log"));
 }
 

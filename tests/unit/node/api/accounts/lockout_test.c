@@ -9,7 +9,7 @@ static int set_up(void **state)
 {
     static const struct env env = {.random = seeded_constant};
     *state = lockout_new(&env);
-    return *state == NULL;
+    return *state == nullptr;
 }
 
 static int tear_down(void **state)
@@ -37,7 +37,7 @@ static void be_wrong_from_anywhere(struct lockout *lockout, const char *name, in
 static void be_wrong(struct lockout *lockout, const char *address, int count, struct now now)
 {
     for (int i = 0; i < count; i++)
-        lockout_wrong(lockout, NULL, address, now);
+        lockout_wrong(lockout, nullptr, address, now);
 }
 
 UNIT_TEST(ten_wrong_attempts_lock_a_name_for_a_quarter_of_an_hour, set_up, tear_down)
@@ -68,9 +68,9 @@ UNIT_TEST(wrong_attempts_are_forgotten_after_a_quarter_of_an_hour, set_up, tear_
     struct lockout *lockout = *state;
     be_wrong(lockout, "192.0.2.1", 9, at(0));
     be_wrong(lockout, "192.0.2.1", 9, at(901));
-    assert_int_equal(lockout_wait_s(lockout, NULL, "192.0.2.1", at(901)), 0);
+    assert_int_equal(lockout_wait_s(lockout, nullptr, "192.0.2.1", at(901)), 0);
     be_wrong(lockout, "192.0.2.1", 1, at(1801));
-    assert_int_equal(lockout_wait_s(lockout, NULL, "192.0.2.1", at(1801)), 60);
+    assert_int_equal(lockout_wait_s(lockout, nullptr, "192.0.2.1", at(1801)), 60);
 }
 
 UNIT_TEST(address_is_locked_twice_as_long_each_time_up_to_an_hour, set_up, tear_down)
@@ -80,23 +80,23 @@ UNIT_TEST(address_is_locked_twice_as_long_each_time_up_to_an_hour, set_up, tear_
     int64_t time = 0;
     for (size_t i = 0; i < sizeof(waits) / sizeof(waits[0]); i++) {
         be_wrong(lockout, "192.0.2.1", 10, at(time));
-        assert_int_equal(lockout_wait_s(lockout, NULL, "192.0.2.1", at(time)), waits[i]);
+        assert_int_equal(lockout_wait_s(lockout, nullptr, "192.0.2.1", at(time)), waits[i]);
         time += waits[i];
-        assert_int_equal(lockout_wait_s(lockout, NULL, "192.0.2.1", at(time)), 0);
+        assert_int_equal(lockout_wait_s(lockout, nullptr, "192.0.2.1", at(time)), 0);
     }
     be_wrong(lockout, "192.0.2.1", 10, at(time + 90000)); // a day without a wrong one
-    assert_int_equal(lockout_wait_s(lockout, NULL, "192.0.2.1", at(time + 90000)), 60);
+    assert_int_equal(lockout_wait_s(lockout, nullptr, "192.0.2.1", at(time + 90000)), 60);
 }
 
 UNIT_TEST(addresses_of_one_customer_are_one, set_up, tear_down)
 {
     struct lockout *lockout = *state;
     be_wrong(lockout, "2001:db8:1:2::7", 10, at(0));
-    assert_int_equal(lockout_wait_s(lockout, NULL, "2001:db8:1:2:ffff::9", at(0)), 60);
-    assert_int_equal(lockout_wait_s(lockout, NULL, "2001:db8:1:3::7", at(0)), 0);
+    assert_int_equal(lockout_wait_s(lockout, nullptr, "2001:db8:1:2:ffff::9", at(0)), 60);
+    assert_int_equal(lockout_wait_s(lockout, nullptr, "2001:db8:1:3::7", at(0)), 0);
     be_wrong(lockout, "::ffff:192.0.2.1", 10, at(0));
-    assert_int_equal(lockout_wait_s(lockout, NULL, "192.0.2.1", at(0)), 60);
-    assert_int_equal(lockout_wait_s(lockout, NULL, "192.0.2.2", at(0)), 0);
+    assert_int_equal(lockout_wait_s(lockout, nullptr, "192.0.2.1", at(0)), 60);
+    assert_int_equal(lockout_wait_s(lockout, nullptr, "192.0.2.2", at(0)), 0);
 }
 
 UNIT_TEST(owner_signs_in_whence_he_did_while_others_guess, set_up, tear_down)
@@ -139,8 +139,8 @@ UNIT_TEST(full_table_forgets_the_oldest_address, set_up, tear_down)
         snprintf(address, sizeof(address), "10.0.%d.%d", i / 256, i % 256);
         be_wrong(lockout, address, 1, at(2));
     }
-    assert_int_equal(lockout_wait_s(lockout, NULL, "192.0.2.1", at(2)), 0);
-    assert_int_equal(lockout_wait_s(lockout, NULL, "192.0.2.2", at(2)), 59);
+    assert_int_equal(lockout_wait_s(lockout, nullptr, "192.0.2.1", at(2)), 0);
+    assert_int_equal(lockout_wait_s(lockout, nullptr, "192.0.2.2", at(2)), 59);
 }
 
 static struct lockout *over_a_restart(struct lockout *lockout, struct now before, struct now after)
@@ -189,11 +189,11 @@ UNIT_TEST(locks_go_on_after_a_restart_and_end_when_they_would_have, set_up, tear
     assert_int_equal(lockout_wait_s(next, "alice", "203.0.113.1", after), 860);
     assert_int_equal(lockout_wait_s(next, "alice", "203.0.113.2", after), 0);
     assert_int_equal(lockout_wait_s(next, "bob", "203.0.113.1", after), 0);
-    assert_int_equal(lockout_wait_s(next, NULL, "192.0.2.1", after), 20);
+    assert_int_equal(lockout_wait_s(next, nullptr, "192.0.2.1", after), 20);
     after.mono.ms += 860000;
     assert_int_equal(lockout_wait_s(next, "alice", "203.0.113.1", after), 0);
     be_wrong(next, "192.0.2.1", 10, after); // the second lock is longer
-    assert_int_equal(lockout_wait_s(next, NULL, "192.0.2.1", after), 120);
+    assert_int_equal(lockout_wait_s(next, nullptr, "192.0.2.1", after), 120);
     lockout_free(next);
 }
 
@@ -217,7 +217,7 @@ UNIT_TEST(full_table_keeps_its_first_address_if_that_was_wrong_lately, set_up, t
         snprintf(address, sizeof(address), "10.0.%d.%d", i / 256, i % 256);
         be_wrong(lockout, address, 1, at(0));
     }
-    assert_int_equal(lockout_wait_s(lockout, NULL, "192.0.2.1", at(1)), 60);
+    assert_int_equal(lockout_wait_s(lockout, nullptr, "192.0.2.1", at(1)), 60);
 }
 
 UNIT_TEST(repeated_sign_ins_from_one_address_push_out_no_other, set_up, tear_down)
@@ -239,6 +239,6 @@ UNIT_TEST(wrong_attempts_are_forgotten_in_time_after_the_clock_was_set_back, set
     struct lockout *next = over_a_restart(lockout, before, after);
     after.mono.ms += 2 * 86400000;
     be_wrong(next, "192.0.2.1", 10, after);
-    assert_int_equal(lockout_wait_s(next, NULL, "192.0.2.1", after), 60);
+    assert_int_equal(lockout_wait_s(next, nullptr, "192.0.2.1", after), 60);
     lockout_free(next);
 }

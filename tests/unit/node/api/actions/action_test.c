@@ -95,14 +95,14 @@ static void take_answer(struct access_task *task)
         write_bytes(&test->out, task->document.data, task->document.size);
 }
 
-// The answer to a line of the control socket; NULL if it is none of ours.
+// The answer to a line of the control socket; nullptr if it is none of ours.
 static const char *ask(struct test *test, const char *line)
 {
     const struct access_caller caller = {.answer = take_answer, .context = test};
     buffer_reset(&test->out);
     idle_node_sources(&test->fixture.node);
     if (!action_answer(&test->fixture.node.actions, line, strlen(line), &caller))
-        return NULL;
+        return nullptr;
     write_u8(&test->out, '\0');
     return (const char *)test->out.data;
 }
@@ -110,13 +110,13 @@ static const char *ask(struct test *test, const char *line)
 static void assert_answers(struct test *test, const char *line, const char *part)
 {
     const char *answer = ask(test, line);
-    if (answer == NULL || strstr(answer, part) == NULL)
-        fail_msg("%s: %s, without %s", line, answer == NULL ? "(not ours)" : answer, part);
+    if (answer == nullptr || strstr(answer, part) == nullptr)
+        fail_msg("%s: %s, without %s", line, answer == nullptr ? "(not ours)" : answer, part);
 }
 
 static bool is_logged(struct test *test, const char *part)
 {
-    return strstr(ask(test, "{\"command\":\"audit\"}"), part) != NULL;
+    return strstr(ask(test, "{\"command\":\"audit\"}"), part) != nullptr;
 }
 
 UNIT_TEST(other_commands_are_left_to_others, set_up, tear_down)
@@ -218,7 +218,7 @@ UNIT_TEST(only_absent_workers_are_removed, set_up, tear_down)
 
 static void restore_bans(struct idle_node *node, struct now now)
 {
-    struct ban_list bans = {.items = NULL};
+    struct ban_list bans = {.items = nullptr};
     assert_true(bans_load(node->store, BANS_MINERS, &bans));
     bans_apply_to_miners(&bans, node->stratum, now);
     ban_list_clear(&bans);
@@ -279,7 +279,8 @@ void watched_free(void *memory) __asm__("__wrap_free");
 void watched_free(void *memory)
 {
     size_t size = malloc_usable_size(memory);
-    if (size >= sizeof(struct config) && memmem(memory, size, PASSWORD, strlen(PASSWORD)) != NULL)
+    if (size >= sizeof(struct config) &&
+        memmem(memory, size, PASSWORD, strlen(PASSWORD)) != nullptr)
         ++*freed_passwords();
     real_free(memory);
 }
@@ -407,10 +408,10 @@ UNIT_TEST(nothing_is_done_without_its_line, set_up, tear_down)
     none = (struct rlimit){.rlim_cur = 0, .rlim_max = old.rlim_max};
     assert_int_equal(setrlimit(RLIMIT_FSIZE, &none), 0);
     const char *answer = ask(test, "{\"command\":\"drain\"}");
-    bool is_refused = strstr(answer, "audit.log") != NULL;
+    bool is_refused = strstr(answer, "audit.log") != nullptr;
     bool is_drained = test->fixture.node.mining.work.facts.is_drained;
     answer = ask(test, "{\"command\":\"log-level\",\"level\":\"error\"}");
-    is_refused = is_refused && strstr(answer, "\"error\":\"Nothing was changed") != NULL;
+    is_refused = is_refused && strstr(answer, "\"error\":\"Nothing was changed") != nullptr;
     assert_int_equal(setrlimit(RLIMIT_FSIZE, &old), 0);
     log_free(test->fixture.node.core.log);
     test->fixture.node.core.log = silent;

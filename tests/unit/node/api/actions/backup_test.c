@@ -104,7 +104,7 @@ static void apply(struct test *test, struct json_value entries)
     size_t size;
     struct text_span text = json_raw(entries);
     uint8_t *part = malloc(text.size + 1);
-    assert_int_equal(sodium_base642bin(part, text.size, text.at, text.size, NULL, &size, NULL,
+    assert_int_equal(sodium_base642bin(part, text.size, text.at, text.size, nullptr, &size, nullptr,
                                        sodium_base64_VARIANT_ORIGINAL),
                      0);
     assert_true(store_copy_apply(test->copy, part, size));
@@ -143,7 +143,7 @@ UNIT_TEST(client_gets_configuration_pool_and_store, set_up, tear_down)
             break;
         json = ask(test, "backup/next", 1);
     }
-    raw_each(test->copy, STORE_SHARES, NULL, 0, count, &records);
+    raw_each(test->copy, STORE_SHARES, nullptr, 0, count, &records);
     assert_int_equal(records, RECORDS);
 }
 
@@ -175,7 +175,7 @@ static void expect_one_failure(struct test *test, bool is_page, const char *memb
     while (!store_hold(store, true));
     int file = open(test_folder_file(&test->chain, "store.mdb", path), O_RDWR | O_CLOEXEC);
     size_t size = (size_t)lseek(file, 0, SEEK_END);
-    uint8_t *bytes = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+    uint8_t *bytes = mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
     size_t offset = (size_t)((uint8_t *)memmem(bytes, size, value, sizeof(value)) - bytes);
     bytes[is_page ? offset - offset % (size_t)sysconf(_SC_PAGESIZE) : offset] ^= 1;
     munmap(bytes, size);

@@ -96,7 +96,7 @@ UNIT_TEST(warning_during_the_load_is_no_damage)
 static bool spoil(void *context, struct bytes_view, struct bytes_view value)
 {
     struct buffer *file = context;
-    for (uint8_t *at; (at = memmem(file->data, file->size, value.data, value.size)) != NULL;)
+    for (uint8_t *at; (at = memmem(file->data, file->size, value.data, value.size)) != nullptr;)
         memset(at, 0xff, value.size);
     return false;
 }

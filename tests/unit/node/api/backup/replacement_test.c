@@ -64,15 +64,15 @@ int faulty_fsync(int)
     return is_hit() ? -1 : 0;
 }
 
-// NULL: the file does not exist.
+// nullptr: the file does not exist.
 static const struct {
     const char *name, *old, *new;
 } files[] = {
     {BACKUP_STORE, "old store", "new store"},
     {"identity.key", "old key", "new key"},
-    {"authority.key", NULL, "new authority"},
-    {BACKUP_ACCOUNTS, "old accounts", NULL},
-    {"lockouts", NULL, NULL},
+    {"authority.key", nullptr, "new authority"},
+    {BACKUP_ACCOUNTS, "old accounts", nullptr},
+    {"lockouts", nullptr, nullptr},
 };
 #define FILES_COUNT (sizeof(files) / sizeof(files[0]))
 
@@ -88,7 +88,7 @@ static struct test_folder make_old(void)
     struct test_folder data = test_folder_new();
     assert_int_equal(mkdir(test_folder_file(&data, BACKUP_CHAIN, path), 0700), 0);
     for (size_t i = 0; i < FILES_COUNT; i++) {
-        if (files[i].old != NULL)
+        if (files[i].old != nullptr)
             assert_true(fill(backup_create(data.path, files[i].name, &error), files[i].old));
     }
     return data;
@@ -104,9 +104,9 @@ static bool replace(const char *data)
 {
     struct error error;
     struct replacement *replacement = replacement_open(data, &error);
-    bool is_good = replacement != NULL;
+    bool is_good = replacement != nullptr;
     for (size_t i = 0; i < FILES_COUNT && is_good; i++) {
-        if (files[i].new == NULL)
+        if (files[i].new == nullptr)
             replacement_remove(replacement, files[i].name);
         else
             is_good = fill(replacement_add(replacement, files[i].name, &error), files[i].new);
@@ -145,9 +145,9 @@ static bool has_text(const char *data, const char *name, const char *wanted)
     struct error error;
     struct buffer text;
     bool is_same = backup_read(data, name, &text, &error)
-                       ? wanted != NULL && text.size == strlen(wanted) &&
+                       ? wanted != nullptr && text.size == strlen(wanted) &&
                              memcmp(text.data, wanted, text.size) == 0
-                       : wanted == NULL;
+                       : wanted == nullptr;
     buffer_clear(&text);
     return is_same;
 }
@@ -169,7 +169,8 @@ static void assert_no_leftovers(const char *data)
         assert_false(backup_has(data, name));
     }
     assert_false(backup_has(data, BACKUP_JOURNAL));
-    assert_true(has_text(data, "chain/store.replaced", has_all(data, true) ? files[0].old : NULL));
+    assert_true(
+        has_text(data, "chain/store.replaced", has_all(data, true) ? files[0].old : nullptr));
     assert_false(backup_has(data, "chain/store.replaced.2"));
 }
 

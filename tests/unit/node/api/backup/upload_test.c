@@ -126,7 +126,7 @@ static bool commit(struct fixture *fixture)
 
 static void assert_has(const struct error *error, const char *words)
 {
-    if (strstr(error->text, words) == NULL)
+    if (strstr(error->text, words) == nullptr)
         fail_msg("\"%s\" lacks \"%s\"", error->text, words);
 }
 

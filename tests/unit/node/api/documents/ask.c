@@ -8,7 +8,7 @@
 void ask(struct idle_node *node, struct answer *answer, const char *request)
 {
     answer->text = buffer_init(DOCUMENT_SIZE_MAX);
-    struct document_progress progress = {.state = NULL};
+    struct document_progress progress = {.state = nullptr};
     for (answer->attempts = 1;
          control_documents_answer(idle_node_sources(node), request, strlen(request), &progress,
                                   &answer->text) == FOUND_LATER;
@@ -16,7 +16,7 @@ void ask(struct idle_node *node, struct answer *answer, const char *request)
         assert_true(progress.has_steps_left);
     assert_false(answer->text.failed);
     answer->json = json_parse((const char *)answer->text.data, answer->text.size, 4000000);
-    if (answer->json == NULL)
+    if (answer->json == nullptr)
         fail_msg("no JSON: %.*s", (int)answer->text.size, answer->text.data);
     answer->root = json_root(answer->json);
 }
@@ -47,6 +47,6 @@ void assert_text_has(struct json_value object, const char *name, const char *par
 {
     char text[512];
     assert_true(json_to_text(json_get(object, name), text, sizeof(text)));
-    if (strstr(text, part) == NULL)
+    if (strstr(text, part) == nullptr)
         fail_msg("\"%s\" is not in \"%s\"", part, text);
 }

@@ -43,7 +43,7 @@ static void get_address(const struct node_fixture *fixture, uint32_t script, cha
     assert_true(address_encode(fixture->pool.chain, &payout, out));
 }
 
-// All pages of "shares"; `address` NULL: of everybody.
+// All pages of "shares"; `address` nullptr: of everybody.
 static struct ids *gather(struct node_fixture *fixture, unsigned limit, const char *address)
 {
     struct ids *ids = calloc(1, sizeof(*ids));
@@ -51,7 +51,7 @@ static struct ids *gather(struct node_fixture *fixture, unsigned limit, const ch
     for (bool is_last = false; !is_last;) {
         char request[256], filter[128] = "";
         struct answer answer;
-        if (address != NULL)
+        if (address != nullptr)
             snprintf(filter, sizeof(filter), ",\"address\":\"%s\"", address);
         snprintf(request, sizeof(request), "{\"command\":\"shares\",\"limit\":%u,\"from\":%llu%s}",
                  limit, (unsigned long long)from, filter);
@@ -63,7 +63,7 @@ static struct ids *gather(struct node_fixture *fixture, unsigned limit, const ch
             uint64_t height = UINT32_MAX; // loose
             assert_true(json_to_hex(json_get(v, "id"), id.bytes, 32));
             json_to_u64(json_get(v, "credited_height"), &height);
-            if (address != NULL)
+            if (address != nullptr)
                 assert_true(json_text_equals(json_get(v, "address"), address));
             ids_add(ids, &id, (uint32_t)height);
         }
@@ -109,7 +109,7 @@ UNIT_TEST(pages_of_shares_hold_every_share_once_newest_first, node_fixture_set_u
     expect_all(fixture->node.sharechain, wanted);
     static const unsigned limits[] = {1, 2, 3, 50, 500};
     for (size_t i = 0; i < sizeof(limits) / sizeof(limits[0]); i++) {
-        struct ids *told = gather(fixture, limits[i], NULL);
+        struct ids *told = gather(fixture, limits[i], nullptr);
         assert_int_equal(told->count, wanted->count);
         for (size_t j = 0; j < told->count; j++) {
             assert_true(ids_have(wanted, &told->items[j]));
@@ -128,7 +128,7 @@ UNIT_TEST(shares_of_an_address_are_those_of_all_that_pay_it, node_fixture_set_up
     struct node_fixture *fixture = *state;
     char address[ADDRESS_SIZE_MAX];
     node_fixture_grow(fixture, 100, 7);
-    struct ids *all = gather(fixture, 500, NULL);
+    struct ids *all = gather(fixture, 500, nullptr);
     size_t sum = 0;
     for (uint32_t script = 1; script <= 3; script++) {
         get_address(fixture, script, address);
@@ -155,7 +155,7 @@ UNIT_TEST(share_is_told_as_its_bytes_say, node_fixture_set_up, node_fixture_tear
     char hex[65], request[160];
     struct answer answer;
     node_fixture_grow(fixture, 30, 7);
-    struct ids *all = gather(fixture, 500, NULL);
+    struct ids *all = gather(fixture, 500, nullptr);
     id = all->items[all->count / 2];
     free(all);
     assert_true(sharechain_share_stored(fixture->node.sharechain, &id, &share, &pow) == FOUND_YES);

@@ -20,10 +20,10 @@ UNIT_TEST(every_document_is_an_object_that_names_itself, node_fixture_set_up,
     const struct document *document;
     unsigned count = 0;
     for (int round = 0; round < 2; round++) { // an empty chain, then one that pays
-        for (count = 0; (document = document_get(count)) != NULL; count++) {
+        for (count = 0; (document = document_get(count)) != nullptr; count++) {
             char request[128];
             struct answer answer;
-            if (document->route.path != NULL && strchr(document->route.path, '{') != NULL)
+            if (document->route.path != nullptr && strchr(document->route.path, '{') != nullptr)
                 continue; // of one thing only
             snprintf(request, sizeof(request), "{\"command\":\"%s\"}", document->route.name);
             ask(&fixture->node, &answer, request);
@@ -230,7 +230,7 @@ UNIT_TEST(payouts_are_those_of_the_work_that_is_served, node_fixture_set_up, nod
     node_fixture_grow(fixture, 60, 3);
     node_fixture_mint(fixture);
     struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
-    size_t count = mint_outputs(fixture->node.mining.work.mint, COIN_OWN, NULL, outputs), i = 0;
+    size_t count = mint_outputs(fixture->node.mining.work.mint, COIN_OWN, nullptr, outputs), i = 0;
     struct answer answer;
     ask(&fixture->node, &answer, "{\"command\":\"payouts\"}");
     struct json_value block = json_get(answer.root, "next_block");

@@ -182,7 +182,7 @@ UNIT_TEST(headers_overrule_an_absent_daemon_after_two_levels, node_fixture_set_u
     struct ledger_block *block =
         ledger_add(ledger, &(struct ledger_block){.id = {{1}}, .height = U + 1});
     node_fixture_place(fixture, block, 1);
-    ledger_set_tip(ledger, COIN_OWN, NULL);
+    ledger_set_tip(ledger, COIN_OWN, nullptr);
     for (int64_t lead = 19; lead <= 20; lead++) {
         reach(fixture, block->height + lead);
         ledger_find_losses(ledger, COIN_OWN, &(struct ledger_sight){},

@@ -52,7 +52,7 @@ static void assert_shown(struct node_fixture *fixture, const char *part)
     struct buffer text = buffer_init(SIZE_MAX);
     show_status(answer.root, &(struct show_out){.text = &text, .width = 1000, .coin = "BTC"});
     write_u8(&text, 0);
-    if (strstr((const char *)text.data, part) == NULL)
+    if (strstr((const char *)text.data, part) == nullptr)
         fail_msg("no \"%s\" in:\n%s", part, text.data);
     buffer_clear(&text);
     answer_clear(&answer);

@@ -15,7 +15,7 @@ static void assert_outputs_are_of(struct json_value outputs, const struct mint *
                                   enum coin coin)
 {
     struct coinbase_output *wanted = calloc(COINBASE_OUTPUTS_MAX, sizeof(*wanted));
-    size_t count = mint_outputs(mint, coin, NULL, wanted), i = 0;
+    size_t count = mint_outputs(mint, coin, nullptr, wanted), i = 0;
     assert_int_equal(json_size(outputs), count);
     for (struct json_value v = json_first(outputs); json_exists(v); v = json_next(v), i++) {
         struct u256 amount = get_u256(v, "amount_sats");
@@ -67,7 +67,7 @@ UNIT_TEST(auxiliary_payees_have_addresses_of_their_chain, node_fixture_set_up_me
     node_fixture_mint(fixture);
     const struct chain_params *params = &fixture->pool.aux_chain->params;
     struct coinbase_output *outputs = calloc(COINBASE_OUTPUTS_MAX, sizeof(*outputs));
-    mint_outputs(fixture->node.mining.work.mint, COIN_AUX, NULL, outputs);
+    mint_outputs(fixture->node.mining.work.mint, COIN_AUX, nullptr, outputs);
     struct answer answer;
     ask(&fixture->node, &answer, "{\"command\":\"payouts\"}");
     struct json_value block = json_get(json_get(answer.root, "aux"), "next_block");
@@ -121,7 +121,7 @@ UNIT_TEST(status_names_the_auxiliary_chain_and_its_next_block, node_fixture_set_
 static void follow(struct aux_book *book)
 {
     for (unsigned i = 0; i < 50; i++)
-        aux_book_follow(book, NULL);
+        aux_book_follow(book, nullptr);
 }
 
 static void ask_address(struct node_fixture *fixture, uint32_t script, struct answer *answer)
@@ -208,7 +208,7 @@ static uint64_t count_shares(const struct aux_book *book, double *work)
     const struct aux_pair *pair;
     uint64_t shares = 0;
     *work = 0;
-    for (size_t cursor = 0; (pair = aux_book_next(book, &cursor)) != NULL;) {
+    for (size_t cursor = 0; (pair = aux_book_next(book, &cursor)) != nullptr;) {
         shares += pair->shares;
         *work += u256_to_double(&pair->work);
     }
@@ -232,7 +232,7 @@ UNIT_TEST(block_that_the_daemon_never_received_is_told_by_payout_address,
     for (int tips = 0; tips < 3; tips++) {
         chain_reader_answered(&node->mining.coins[COIN_AUX].blocks.reader,
                               &(struct chain_query_question){.is_by_id = true, .id = missing->id},
-                              NULL);
+                              nullptr);
         chain_reader_answered(&node->mining.coins[COIN_AUX].blocks.reader,
                               &(struct chain_query_question){.is_by_id = true, .id = orphan->id},
                               &orphan->id);
@@ -323,21 +323,21 @@ UNIT_TEST(followed_book_equals_a_new_one, node_fixture_set_up_merged, node_fixtu
         struct hanging_store hanging;
         node_fixture_grow(fixture, 5, 3);
         hanging_store_hang(&hanging, node->store); // makes no difference
-        aux_book_follow(node->books.aux_book, NULL);
+        aux_book_follow(node->books.aux_book, nullptr);
         hanging_store_respond(&hanging, node->store);
-        aux_book_follow(node->books.aux_book, NULL);
+        aux_book_follow(node->books.aux_book, nullptr);
     }
     follow(node->books.aux_book);
-    struct aux_book *anew = aux_book_new(&node->env, node->sharechain, NULL);
+    struct aux_book *anew = aux_book_new(&node->env, node->sharechain, nullptr);
     follow(anew);
     shares = count_shares(anew, &work_anew);
     assert_true(shares > 0);
     assert_int_equal(count_shares(node->books.aux_book, &work), shares);
     assert_true(work >= work_anew && work <= work_anew);
     const struct aux_pair *pair, *other;
-    for (size_t cursor = 0; (pair = aux_book_next(anew, &cursor)) != NULL;) {
+    for (size_t cursor = 0; (pair = aux_book_next(anew, &cursor)) != nullptr;) {
         double all = 0, paid = 0;
-        for (size_t at = 0; (other = aux_book_next(anew, &at)) != NULL;) {
+        for (size_t at = 0; (other = aux_book_next(anew, &at)) != nullptr;) {
             double its =
                 script_equal(&other->payout, &pair->payout) ? u256_to_double(&other->work) : 0;
             all += its;
@@ -354,9 +354,9 @@ UNIT_TEST(followed_book_equals_a_new_one, node_fixture_set_up_merged, node_fixtu
 static bool has_member_of_aux(const struct answer *answer)
 {
     const char *text = (const char *)answer->text.data;
-    return memmem(text, answer->text.size, "\"aux_", 5) != NULL ||
-           memmem(text, answer->text.size, "\"aux\":{", 7) != NULL ||
-           memmem(text, answer->text.size, "\"beside\"", 8) != NULL;
+    return memmem(text, answer->text.size, "\"aux_", 5) != nullptr ||
+           memmem(text, answer->text.size, "\"aux\":{", 7) != nullptr ||
+           memmem(text, answer->text.size, "\"beside\"", 8) != nullptr;
 }
 
 UNIT_TEST(pool_without_auxiliary_chain_has_no_second_coin, node_fixture_set_up,
@@ -367,11 +367,11 @@ UNIT_TEST(pool_without_auxiliary_chain_has_no_second_coin, node_fixture_set_up,
     node_fixture_grow(fixture, 40, 2);
     node_fixture_find_block(fixture);
     node_fixture_mint(fixture);
-    for (size_t i = 0; (document = document_get(i)) != NULL; i++) {
+    for (size_t i = 0; (document = document_get(i)) != nullptr; i++) {
         char request[128];
         struct answer answer;
         // "credits" and "config" repeat every key of the pool file and of the configuration.
-        if ((document->route.path != NULL && strchr(document->route.path, '{') != NULL) ||
+        if ((document->route.path != nullptr && strchr(document->route.path, '{') != nullptr) ||
             strcmp(document->route.name, "credits") == 0 ||
             strcmp(document->route.name, "config") == 0)
             continue;

@@ -116,8 +116,8 @@ UNIT_TEST(addresses_of_miners_are_not_for_the_public, node_fixture_set_up, node_
         assert_int_equal(report_write(idle_node_sources(node), &call, &out), FOUND_YES);
         write_u8(&out, 0);
         assert_non_null(strstr((const char *)out.data, "\"session\""));
-        bool is_told = strstr((const char *)out.data, peer.text) != NULL;
-        bool is_ban_told = strstr((const char *)out.data, "{\"address\":\"192.0.2.78\"") != NULL;
+        bool is_told = strstr((const char *)out.data, peer.text) != nullptr;
+        bool is_ban_told = strstr((const char *)out.data, "{\"address\":\"192.0.2.78\"") != nullptr;
         assert_int_equal(is_told, role >= API_VIEWER);
         assert_int_equal(is_ban_told, role >= API_VIEWER);
         buffer_clear(&out);

@@ -149,7 +149,7 @@ static size_t count_notes(const struct payment_csv *file, const char *part)
 {
     size_t count = 0;
     for (size_t i = 0; i < file->notes_count; i++)
-        count += strstr(file->notes[i].text, part) != NULL;
+        count += strstr(file->notes[i].text, part) != nullptr;
     return count;
 }
 

@@ -100,7 +100,7 @@ static void expect_strangers_see_power_without_accounts_only(struct idle_node *n
     access_fixture_add(accounts, "ana", API_ADMIN);
     assert_false(sees_power(node, payout, API_PUBLIC));
     assert_true(sees_power(node, payout, API_VIEWER));
-    node->access = NULL;
+    node->access = nullptr;
     access_fixture_close(&state);
 }
 
@@ -147,8 +147,8 @@ UNIT_TEST(margin_follows_from_power_hashrate_and_prices, node_fixture_set_up,
     miner_book_gone(node->books.miner_book, (struct channel_id){1}, net_loop_now(node->loop));
     assert_false(sees_power(node, &payout, API_ADMIN));
     devices_free(node->mining.miners.devices);
-    node->mining.miners.devices = NULL;
-    node->mining.work.mint = NULL;
+    node->mining.miners.devices = nullptr;
+    node->mining.work.mint = nullptr;
     free(mint);
     fake_http_free(device);
 }

@@ -42,7 +42,7 @@ static void clear_test(struct test *test)
 {
     document_queue_free(test->queue);
     store_close(test->store);
-    net_loop_each_turn(test->loop, NULL, NULL);
+    net_loop_each_turn(test->loop, nullptr, nullptr);
     net_loop_free(test->loop);
 }
 

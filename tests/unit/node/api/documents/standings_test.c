@@ -145,7 +145,7 @@ static uint64_t walk_milestones(struct node_fixture *fixture, const char *addres
     for (bool is_last = false; !is_last;) {
         struct answer answer;
         char request[256], filter[128] = "";
-        if (address != NULL)
+        if (address != nullptr)
             snprintf(filter, sizeof(filter), ",\"address\":\"%s\"", address);
         snprintf(request, sizeof(request),
                  "{\"command\":\"milestones\",\"limit\":4,\"from\":%llu%s}",
@@ -157,7 +157,7 @@ static uint64_t walk_milestones(struct node_fixture *fixture, const char *addres
             assert_true(get_u64(row, "number") < number);
             number = get_u64(row, "number");
             (*count)++;
-            if (address != NULL)
+            if (address != nullptr)
                 assert_true(json_text_equals(json_get(row, "address"), address));
         }
         is_last = !json_to_u64(json_get(answer.root, "next"), &from);
@@ -174,7 +174,7 @@ UNIT_TEST(milestones_come_newest_first_and_by_address, node_fixture_set_up, node
     struct milestone milestone;
     while (standings_milestone(fixture->node.books.standings, kept, &milestone))
         kept++;
-    assert_int_equal(walk_milestones(fixture, NULL, &all), 1);
+    assert_int_equal(walk_milestones(fixture, nullptr, &all), 1);
     assert_int_equal(all, kept);
     for (uint32_t script = 1; script <= 3; script++) {
         char address[ADDRESS_SIZE_MAX];

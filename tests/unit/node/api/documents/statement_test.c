@@ -113,7 +113,7 @@ UNIT_TEST(workers_that_begin_in_any_order_have_one_row_each, node_fixture_set_up
         assert_int_equal(work_days_read(days, &payout, day, &list), FOUND_YES);
         assert_int_equal(list.count, WORKERS);
         for (size_t i = 0; i < list.count; i++) {
-            long number = strtol(list.items[i].name + strlen("rig"), NULL, 10);
+            long number = strtol(list.items[i].name + strlen("rig"), nullptr, 10);
             assert_shares(list.items[i].shares,
                           (double)((1 + number) * (number < WORKERS / 2 ? 2 : 1)));
             assert_true(i == 0 || strcmp(list.items[i - 1].name, list.items[i].name) < 0);
@@ -391,7 +391,7 @@ static void assert_last_shares_are_paid(struct node_fixture *fixture,
     for (struct json_value v = json_first(workers); json_exists(v); v = json_next(v)) {
         assert_true(json_to_text(json_get(v, "name"), name, sizeof(name)));
         assert_true(json_to_text(json_get(v, "amount"), amount, sizeof(amount)));
-        double part = parts[name[0] - 'a'], found = strtod(amount, NULL);
+        double part = parts[name[0] - 'a'], found = strtod(amount, nullptr);
         if (!(fabs(found - part * (double)sum) < 1) || (!(part > 0) && found > 0))
             fail_msg("last=%u: %s gets %s for a part of %f", last, name, amount, part);
         paid += (int64_t)found;

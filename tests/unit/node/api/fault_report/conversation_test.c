@@ -20,8 +20,8 @@ static const char *text_of(struct rig *rig, enum form form)
     struct buffer out;
     struct labels labels = {.out = &out};
     out = buffer_init_fixed(text, sizeof(text));
-    conversation_write(stratum_recording(rig->stratum), rig->now, form == PUBLIC ? &labels : NULL,
-                       &out);
+    conversation_write(stratum_recording(rig->stratum), rig->now,
+                       form == PUBLIC ? &labels : nullptr, &out);
     write_u8(&out, '\0');
     assert_false(out.failed);
     labels_clear(&labels);
@@ -178,7 +178,7 @@ static struct rig_miner open_rolling(struct rig *rig)
              "{\"id\":0,\"method\":\"mining.configure\",\"params\":[[\"version-rolling\"],"
              "{\"version-rolling.mask\":\"1fffe000\"}]}");
     rig_take(rig, miner.session);
-    rig_miner_begin(&miner, "test/1", RIG_ADDRESS ".rig", NULL);
+    rig_miner_begin(&miner, "test/1", RIG_ADDRESS ".rig", nullptr);
     return miner;
 }
 
@@ -317,7 +317,7 @@ UNIT_TEST(share_is_private_while_its_hash_is_pending_and_gets_its_verdict_later)
     rig_work(rig, 1, true);
     stratum_record(rig->stratum, "192.0.2.7", rig->now);
     struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.7")};
-    rig_miner_begin(&miner, "test/1", RIG_OTHER_ADDRESS, NULL);
+    rig_miner_begin(&miner, "test/1", RIG_OTHER_ADDRESS, nullptr);
     for (uint32_t i = 1; i <= 2; i++) {
         rig_miner_submit(&miner,
                          &(struct rig_solution){.time = miner.job.time + 9000 * i, .nonce = i});

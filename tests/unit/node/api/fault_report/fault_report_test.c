@@ -7,7 +7,7 @@ static const char *report_of(struct buffer *facts)
     static char text[200000];
     static const struct config defaults;
     struct buffer out = buffer_init(SIZE_MAX);
-    fault_report_write(&defaults, facts, NULL, (struct now){}, &out);
+    fault_report_write(&defaults, facts, nullptr, (struct now){}, &out);
     assert_in_range(out.size, 1, sizeof(text) / 2); // the rest is for a recording
     memcpy(text, out.data, out.size);
     text[out.size] = '\0';

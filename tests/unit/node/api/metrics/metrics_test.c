@@ -37,7 +37,7 @@ static int set_up_with(void **state, void (*open)(struct node_fixture *fixture))
     struct test *test = calloc(1, sizeof(*test));
     open(&test->fixture);
     *clock_ns() = 7 * MS;
-    test->metrics = metrics_new(idle_node_sources(&test->fixture.node), NULL);
+    test->metrics = metrics_new(idle_node_sources(&test->fixture.node), nullptr);
     assert_non_null(test->metrics);
     test->fixture.node.metrics = test->metrics;
     test->watch = &test->fixture.node.mining.stopwatch;
@@ -84,9 +84,9 @@ static double value_of(struct test *test, const char *series)
     char line[128];
     snprintf(line, sizeof(line), "\n%s ", series);
     const char *found = strstr(write_all(test), line);
-    if (found == NULL)
+    if (found == nullptr)
         fail_msg("there is no %s", series);
-    return strtod(found + strlen(line), NULL);
+    return strtod(found + strlen(line), nullptr);
 }
 
 static void assert_value(struct test *test, const char *series, double wanted)
@@ -240,7 +240,7 @@ static void see_template(struct test *test, bool is_new_block)
 
 static void make_work(struct test *test, bool is_new_block)
 {
-    stopwatch_work_made(test->watch, is_new_block ? &(struct trace_block){.height = 7} : NULL);
+    stopwatch_work_made(test->watch, is_new_block ? &(struct trace_block){.height = 7} : nullptr);
     metrics_apply(test->metrics, &(struct event){.kind = EVENT_JOB, .is_new_block = is_new_block});
 }
 
@@ -383,7 +383,7 @@ UNIT_TEST(shares_that_nobody_takes_do_not_pile_up, set_up, tear_down)
 UNIT_TEST(share_without_peers_is_not_measured, set_up, tear_down)
 {
     struct test *test = *state;
-    stopwatch_share_relayed(test->watch, NULL, 0);
+    stopwatch_share_relayed(test->watch, nullptr, 0);
     assert_value(test, RELAY("count{stage=\"first_peer\"}"), 0);
     assert_value(test, RELAY("count{stage=\"last_peer\"}"), 0);
 }
@@ -456,7 +456,7 @@ UNIT_TEST(pool_with_an_odd_name_is_one_series, set_up, tear_down)
     struct idle_node *node = &test->fixture.node;
     metrics_free(test->metrics);
     snprintf(test->fixture.pool.name, sizeof(test->fixture.pool.name), "a\"b\\");
-    test->metrics = metrics_new(idle_node_sources(node), NULL);
+    test->metrics = metrics_new(idle_node_sources(node), nullptr);
     node->metrics = test->metrics;
     idle_node_sources(node);
     assert_value(test, "shoal_build_info{version=\"" SHOAL_VERSION "\",commit=\"unknown\"}", 1);
@@ -497,7 +497,7 @@ UNIT_TEST(each_metric_and_series_is_written_once, set_up_merged, tear_down)
         size_t size = line[0] == '#' ? strlen("# HELP ") : 0;
         size += strcspn(line + size, " ") + 1;
         snprintf(key, sizeof(key), "\n%.*s", (int)size, line);
-        if (strstr(line, key) != NULL)
+        if (strstr(line, key) != nullptr)
             fail_msg("twice: %s", key);
     }
 }

@@ -32,7 +32,7 @@ static void assert_line(const struct buffer *text, const struct idle_node *node,
     size_t name_size = strcspn(form, "{") + 1;
     snprintf(line, sizeof(line), "\n%.*saddress=\"%s\",%s", (int)name_size, form, address,
              form + name_size);
-    if (memmem(text->data, text->size, line, strlen(line)) == NULL)
+    if (memmem(text->data, text->size, line, strlen(line)) == nullptr)
         fail_msg("no line %s in\n%.*s", line, (int)text->size, (const char *)text->data);
 }
 
@@ -60,7 +60,7 @@ UNIT_TEST(metrics_of_the_node_count_workers_by_state, node_fixture_set_up, node_
     add_worker(node, 1, "attic", true);
     add_worker(node, 2, "garage", false);
     struct buffer text = buffer_init(METRICS_SIZE_MAX);
-    struct metrics *metrics = metrics_new(idle_node_sources(node), NULL);
+    struct metrics *metrics = metrics_new(idle_node_sources(node), nullptr);
     assert_non_null(metrics);
     metrics_write(metrics, &(struct http_server_counts){.connections = 0}, &text);
     write_u8(&text, 0);
@@ -106,7 +106,7 @@ UNIT_TEST(text_of_many_workers_comes_in_bounded_parts, node_fixture_set_up, node
         assert_int_equal(reply.has_parts, ticket != WEB_WORKERS_SCRAPES_MAX + 1);
         http_body_unref(reply.body);
         if (!reply.has_parts)
-            web_workers_part_sent(&web, NULL, 1, false); // that client has left
+            web_workers_part_sent(&web, nullptr, 1, false); // that client has left
     }
     web_workers_clear(&web);
     buffer_clear(&text);

@@ -32,7 +32,7 @@ static void assert_refused(const char *text, const char *parameter)
     if (outcome.is_read)
         fail_msg("was taken: %s", text);
     assert_int_equal(outcome.problem.status, 400);
-    if (parameter == NULL)
+    if (parameter == nullptr)
         assert_null(outcome.problem.parameter);
     else
         assert_string_equal(outcome.problem.parameter, parameter);
@@ -82,13 +82,13 @@ UNIT_TEST(wrong_parameters_are_refused_by_name)
     assert_refused("{\"address\":\"a\",\"seconds\":99999999999999999999}", "seconds");
     assert_refused("{\"address\":\"a\",\"seconds\":true}", "seconds");
     assert_refused("{\"address\":\"a\",\"level\":\"middle\"}", "level");
-    assert_refused("{\"address\":\"a\",\"more\":1}", NULL);
-    assert_refused("{\"address\":\"a\",\"Address\":\"a\"}", NULL);
+    assert_refused("{\"address\":\"a\",\"more\":1}", nullptr);
+    assert_refused("{\"address\":\"a\",\"Address\":\"a\"}", nullptr);
 }
 
 UNIT_TEST(object_that_is_none_has_no_parameters)
 {
-    const struct api_body body = {members, 3, NULL}, empty = {NULL, 0, NULL};
+    const struct api_body body = {members, 3, nullptr}, empty = {nullptr, 0, nullptr};
     struct api_value values[API_PARAMETERS_MAX];
     struct api_problem problem;
     assert_true(api_body_read(&empty, (struct json_value){}, values, &problem));

@@ -60,7 +60,7 @@ static void set_up(struct fixture *fixture)
     memset(fixture, 0, sizeof(*fixture));
     fixture->router = api_router_new("");
     for (size_t i = 0; i < sizeof(routes) / sizeof(routes[0]); i++)
-        api_router_add(fixture->router, &routes[i], answer_nothing, NULL);
+        api_router_add(fixture->router, &routes[i], answer_nothing, nullptr);
     fixture->body = buffer_init(sizeof(fixture->text) - 1);
     fixture->reply = (struct http_reply){.status = 200, .text = &fixture->body};
 }
@@ -106,7 +106,8 @@ static void assert_problem(const struct fixture *fixture, int status, const char
     assert_int_equal(said, status);
     assert_true(json_is_text(json_get(json_root(json), "title")));
     assert_true(json_is_text(json_get(json_root(json), "detail")));
-    if (parameter != NULL && !json_text_equals(json_get(json_root(json), "parameter"), parameter))
+    if (parameter != nullptr &&
+        !json_text_equals(json_get(json_root(json), "parameter"), parameter))
         fail_msg("\"%s\" is not the parameter of %s", parameter, fixture->text);
     json_free(json);
 }
@@ -144,12 +145,12 @@ UNIT_TEST(other_paths_are_404_and_other_methods_405_with_what_is_allowed)
     for (size_t i = 0; i < sizeof(paths) / sizeof(paths[0]); i++) {
         if (get(&fixture, paths[i], "") != 404)
             fail_msg("\"%s\" gives %d", paths[i], fixture.reply.status);
-        assert_problem(&fixture, 404, NULL);
+        assert_problem(&fixture, 404, nullptr);
     }
     struct http_request request = {
         .method = HTTP_DELETE, .path = "accounts", .query = "", .fields[HTTP_CONTENT_TYPE] = ""};
     assert_int_equal(ask(&fixture, &request), 405);
-    assert_problem(&fixture, 405, NULL);
+    assert_problem(&fixture, 405, nullptr);
     assert_string_equal(fixture.reply.allow, "GET, HEAD, POST");
     request.method = HTTP_OTHER;
     request.path = "links";

@@ -16,7 +16,7 @@
 
 struct client {
     struct test *test;
-    struct net_connection *connection; // NULL once it is closed
+    struct net_connection *connection; // nullptr once it is closed
     struct buffer answers;
     size_t lines;
     bool is_connected;
@@ -52,7 +52,7 @@ static void on_received(void *context, struct net_connection *, const uint8_t *d
 static void on_closed(void *context, struct net_connection *, const char *)
 {
     struct client *client = context;
-    client->connection = NULL;
+    client->connection = nullptr;
     client->test->closed++;
     net_loop_stop(client->test->node.node.loop);
 }
@@ -81,7 +81,7 @@ static int tear_down(void **state)
     control_free(test->control);
     document_queue_free(test->queue);
     for (size_t i = 0; i < CLIENTS_MAX; i++) {
-        if (test->clients[i].connection != NULL)
+        if (test->clients[i].connection != nullptr)
             net_connection_reset(test->clients[i].connection);
     }
     net_timer_free(test->limit);
@@ -156,7 +156,7 @@ UNIT_TEST(several_lines_are_answered_in_order, set_up, tear_down)
     const char *text = (const char *)client->answers.data;
     const char *first = strstr(text, "\"daemons\""), *second = strstr(text, "{\"error\":");
     const char *third = strstr(text, "\"blocks\"");
-    assert_true(first != NULL && second != NULL && third != NULL);
+    assert_true(first != nullptr && second != nullptr && third != nullptr);
     assert_true(first < second && second < third);
 }
 

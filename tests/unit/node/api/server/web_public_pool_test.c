@@ -183,7 +183,7 @@ UNIT_TEST(network_has_the_numbers_of_the_daemon, node_fixture_set_up, node_fixtu
     clear(&answer);
     fixture->node.mining.work.block_template = &work;
     get(fixture, "network", &answer);
-    fixture->node.mining.work.block_template = NULL;
+    fixture->node.mining.work.block_template = nullptr;
     assert_number(answer.root, "blocks", 840000);
     assert_number(answer.root, "difficulty", 86388558925171.02);
     double hashrate;
@@ -202,7 +202,7 @@ UNIT_TEST(network_hashrate_follows_fast_blocks, node_fixture_set_up_fast, node_f
         struct answer answer;
         fixture->node.mining.work.block_template = &work;
         get(fixture, "network", &answer);
-        fixture->node.mining.work.block_template = NULL;
+        fixture->node.mining.work.block_template = nullptr;
         assert_true(json_to_double(json_get(answer.root, "networkhashps"), &hashrates[i]));
         clear(&answer);
     }

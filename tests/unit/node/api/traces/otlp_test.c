@@ -11,7 +11,7 @@ static char *request_of(const struct trace *trace)
 {
     struct seeded seeded = {1};
     struct env env = seeded_env(&seeded);
-    const struct otlp_origin origin = {&env, NULL, "pool", "bitcoin", UINT64_C(1) << 60};
+    const struct otlp_origin origin = {&env, nullptr, "pool", "bitcoin", UINT64_C(1) << 60};
     struct buffer out = buffer_init(OTLP_REQUEST_SIZE_MAX);
     otlp_write_request(trace, &origin, &out);
     struct json *json = json_parse((const char *)out.data, out.size, 4096);

@@ -89,7 +89,7 @@ UNIT_TEST(addresses_are_loopback_home_public_or_none_of_these)
                    "100.127.255.255", "192.0.0.1", "192.88.99.1", "198.18.0.1", "198.19.255.255"},
     };
     for (int kind = 0; kind < KINDS_COUNT; kind++) {
-        for (const char *const *text = texts[kind]; *text != NULL; text++) {
+        for (const char *const *text = texts[kind]; *text != nullptr; text++) {
             struct ip ip = ip_of(*text);
             assert_int_equal(ip_is_loopback(&ip), kind == LOOPBACK);
             assert_int_equal(ip_is_home(&ip), kind <= HOME);

@@ -47,12 +47,12 @@ static void operate(struct map *map, struct model *model, uint64_t *seed, unsign
     struct hash256 key = key_of(number);
     assert_ptr_equal(map_find(map, &key), model->values[number]);
     if (seeded_next(seed) % 8 < removals_in_8) {
-        model->count -= model->values[number] != NULL;
+        model->count -= model->values[number] != nullptr;
         assert_ptr_equal(map_remove(map, &key), model->values[number]);
-        model->values[number] = NULL;
+        model->values[number] = nullptr;
     } else {
         int *value = value_of(seeded_next(seed) % (KEYS * 2));
-        model->count += model->values[number] == NULL;
+        model->count += model->values[number] == nullptr;
         assert_ptr_equal(map_set(map, &key, value), model->values[number]);
         model->values[number] = value;
     }
@@ -71,7 +71,7 @@ static void assert_same_content(const struct map *map, const struct model *model
     size_t count = 0;
     struct hash256 key;
     void *value;
-    for (; (value = map_next(map, &cursor)) != NULL; count++) {
+    for (; (value = map_next(map, &cursor)) != nullptr; count++) {
         key = map_current_key(map, cursor);
         size_t number = number_of(&key);
         assert_false(seen[number]);
@@ -108,7 +108,7 @@ UNIT_TEST(entry_just_returned_may_be_removed_during_a_walk)
         size_t count = 0;
         struct hash256 key;
         void *value;
-        for (; (value = map_next(map, &cursor)) != NULL; count++) {
+        for (; (value = map_next(map, &cursor)) != nullptr; count++) {
             key = map_current_key(map, cursor);
             size_t number = number_of(&key);
             assert_false(seen[number]);
@@ -119,7 +119,7 @@ UNIT_TEST(entry_just_returned_may_be_removed_during_a_walk)
         assert_int_equal(count, 300);
         for (size_t i = 0; i < 300; i++) {
             key = key_of(i);
-            assert_int_equal(map_find(map, &key) != NULL, (i * 7 + seed) % 3 == 0);
+            assert_int_equal(map_find(map, &key) != nullptr, (i * 7 + seed) % 3 == 0);
         }
         map_free(map);
     }
@@ -134,7 +134,7 @@ UNIT_TEST(walk_that_removes_everything_ends_with_an_empty_map)
     }
     size_t cursor = 0;
     void *value;
-    while ((value = map_next(map, &cursor)) != NULL)
+    while ((value = map_next(map, &cursor)) != nullptr)
         assert_ptr_equal(map_remove_current(map, cursor), value);
     assert_int_equal(map_count(map), 0);
     assert_null(map_next(map, &cursor)); // stays at its end
@@ -160,7 +160,7 @@ UNIT_TEST(values_that_begin_with_their_keys_are_found_after_removals)
     for (size_t i = 0; i < KEYS; i++) {
         struct hash256 key = key_of(i);
         void *found = map_remove(map, &key);
-        assert_ptr_equal(found, i % 3 == 0 ? NULL : values[i]);
+        assert_ptr_equal(found, i % 3 == 0 ? nullptr : values[i]);
         free(found);
     }
     assert_int_equal(map_count(map), 0);
@@ -207,7 +207,7 @@ UNIT_TEST(absent_keys_are_found_nowhere)
     assert_null(map_remove(map, &key));
     assert_int_equal(map_count(map), 1);
     map_free(map);
-    map_free(NULL);
+    map_free(nullptr);
 }
 
 static struct hash256 numbered(size_t number)

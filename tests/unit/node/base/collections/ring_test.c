@@ -29,7 +29,7 @@ UNIT_TEST(full_ring_keeps_the_latest_items)
 
 UNIT_TEST(growing_keeps_the_order_of_items_that_wrap_around)
 {
-    int *items = NULL, next_out = 0;
+    int *items = nullptr, next_out = 0;
     size_t capacity = 0;
     struct ring ring = {};
     for (int i = 0; i < 300; i++) {

@@ -10,7 +10,7 @@ UNIT_TEST(bytes_become_lower_case_pairs)
     char text[11];
     hex_encode(bytes, sizeof bytes, text);
     assert_string_equal(text, "0009aff0ff");
-    hex_encode(NULL, 0, text);
+    hex_encode(nullptr, 0, text);
     assert_string_equal(text, "");
 }
 
@@ -47,7 +47,7 @@ UNIT_TEST(exactly_the_22_digits_are_digits)
     static const char digits[] = "0123456789abcdefABCDEF";
     for (int c = 0; c < 256; c++) {
         const char *found = memchr(digits, c, 22);
-        int expected = found == NULL         ? -1
+        int expected = found == nullptr      ? -1
                        : found - digits < 16 ? (int)(found - digits)
                                              : (int)(found - digits) - 6;
         assert_int_equal(hex_digit((char)c), expected);

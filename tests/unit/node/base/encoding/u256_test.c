@@ -104,7 +104,7 @@ UNIT_TEST(divisions_agree_with_vectors)
         struct u256 quotient = u256_divide(&a, &b, &remainder);
         assert_hex(&quotient, vector->quotient);
         assert_hex(&remainder, vector->remainder);
-        quotient = u256_divide(&a, &b, NULL);
+        quotient = u256_divide(&a, &b, nullptr);
         assert_hex(&quotient, vector->quotient);
         if (u256_bit_length(&b) <= 64) {
             quotient = u256_divide_u64(&a, u256_low_u64(&b));

@@ -28,7 +28,7 @@ static struct document open_sized(const char *text, size_t size, size_t tokens_m
 static struct document open_text(const char *text)
 {
     struct document document = open_sized(text, strlen(text), 1000);
-    if (document.json == NULL)
+    if (document.json == nullptr)
         fail_msg("not parsed: %s", text);
     return document;
 }
@@ -42,7 +42,7 @@ static void close_document(struct document *document)
 static bool parses(const char *text, size_t size, size_t tokens_max)
 {
     struct document document = open_sized(text, size, tokens_max);
-    bool result = document.json != NULL;
+    bool result = document.json != nullptr;
     close_document(&document);
     return result;
 }
@@ -241,7 +241,7 @@ UNIT_TEST(absent_values_are_taken_by_every_accessor)
         json_next(json_get(document.root, "a")),     // of nothing
         json_get(json_get(document.root, "a"), "b"), // inside nothing
         json_first(json_get(document.root, "a")),    // of nothing
-        json_root(NULL),
+        json_root(nullptr),
     };
     for (size_t i = 0; i < COUNT_OF(cases); i++) {
         struct json_value value = cases[i];
@@ -258,7 +258,7 @@ UNIT_TEST(absent_values_are_taken_by_every_accessor)
         assert_false(json_to_double(value, &number) || json_to_bool(value, &truth));
         assert_false(json_to_text(value, text, sizeof text) || json_text_equals(value, ""));
         assert_false(json_to_hex(value, text, 0));
-        struct text_span raw = {NULL, 1};
+        struct text_span raw = {nullptr, 1};
         raw = json_raw(value);
         assert_int_equal(raw.size, 0);
         raw.size = 1;
@@ -294,7 +294,7 @@ UNIT_TEST(walk_over_an_object_gives_values_and_names)
     size_t i = 0;
     struct json_value object = json_first(document.root);
     for (struct json_value v = json_first(object); json_exists(v); v = json_next(v)) {
-        struct text_span text = {NULL, 0};
+        struct text_span text = {nullptr, 0};
         text = json_name(v);
         if (i == COUNT_OF(names)) {
             fail_msg("there is a fourth: %.*s", (int)text.size, text.at);
@@ -356,7 +356,7 @@ UNIT_TEST(doubles_are_read_unless_out_of_range)
     for (size_t i = 0; i < COUNT_OF(good); i++) {
         struct document document = open_text(good[i]);
         assert_true(json_to_double(document.root, &number));
-        double expected = strtod(good[i], NULL);
+        double expected = strtod(good[i], nullptr);
         assert_memory_equal(&number, &expected, sizeof number);
         close_document(&document);
     }
@@ -401,7 +401,7 @@ UNIT_TEST(escapes_are_resolved)
 {
     static const struct {
         const char *json;
-        const char *text; // NULL: refused
+        const char *text; // nullptr: refused
     } cases[] = {
         {"\"\"", ""},
         {"\"plain\"", "plain"},
@@ -412,23 +412,23 @@ UNIT_TEST(escapes_are_resolved)
         {"\"\\uDBFF\\uDFFF\"", "\xf4\x8f\xbf\xbf"},
         {"\"\\ud83d\\ude00!\"", "\xf0\x9f\x98\x80!"},
         {"\"\xc3\xa9\"", "\xc3\xa9"},
-        {"\"\\ud800\"", NULL},
-        {"\"\\ud800x\"", NULL},
-        {"\"\\ud800\\n12345\"", NULL},
-        {"\"\\ud800\\u0041\"", NULL},
-        {"\"\\ud800\\ud800\"", NULL},
-        {"\"\\udc00\"", NULL},
-        {"\"\\udc00\\ud800\"", NULL},
-        {"\"\\udc00\\udc00\"", NULL},
-        {"\"a\\u0000b\"", NULL},
-        {"1", NULL},
-        {"[\"a\"]", NULL},
+        {"\"\\ud800\"", nullptr},
+        {"\"\\ud800x\"", nullptr},
+        {"\"\\ud800\\n12345\"", nullptr},
+        {"\"\\ud800\\u0041\"", nullptr},
+        {"\"\\ud800\\ud800\"", nullptr},
+        {"\"\\udc00\"", nullptr},
+        {"\"\\udc00\\ud800\"", nullptr},
+        {"\"\\udc00\\udc00\"", nullptr},
+        {"\"a\\u0000b\"", nullptr},
+        {"1", nullptr},
+        {"[\"a\"]", nullptr},
     };
     for (size_t i = 0; i < COUNT_OF(cases); i++) {
         struct document document = open_text(cases[i].json);
         char text[64];
         bool is_text = json_to_text(document.root, text, sizeof text);
-        assert_int_equal(is_text, cases[i].text != NULL);
+        assert_int_equal(is_text, cases[i].text != nullptr);
         if (is_text) {
             assert_string_equal(text, cases[i].text);
             assert_true(json_text_equals(document.root, cases[i].text));
@@ -487,11 +487,11 @@ UNIT_TEST(huge_containers_are_walked_in_linear_time)
     const size_t count = 1000000;
     struct buffer buffer = buffer_init(64 << 20);
     struct json_writer writer = json_writer_init(&buffer);
-    json_begin_object(&writer, NULL);
+    json_begin_object(&writer, nullptr);
     json_begin_array(&writer, "array");
     for (size_t i = 0; i < count; i++) {
-        json_begin_array(&writer, NULL);
-        json_write_u64(&writer, NULL, i);
+        json_begin_array(&writer, nullptr);
+        json_write_u64(&writer, nullptr, i);
         json_end_array(&writer);
     }
     json_end_array(&writer);

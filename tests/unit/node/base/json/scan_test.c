@@ -10,7 +10,7 @@ UNIT_TEST(each_byte_is_judged_at_each_place_of_a_long_string)
             char text[] = "\"xxxxxxxxxxxxxxxxxxxxxxxxxxx\"";
             text[at] = (char)byte;
             struct json_token *tokens = json_scan(text, sizeof text - 1, 10);
-            assert_int_equal(tokens != NULL, byte >= ' ' && byte != '"' && byte != '\\');
+            assert_int_equal(tokens != nullptr, byte >= ' ' && byte != '"' && byte != '\\');
             free(tokens);
         }
     }

@@ -26,18 +26,18 @@ UNIT_TEST(commas_stand_between_values_and_nowhere_else)
     struct buffer buffer;
     struct json_writer writer;
     begin(&writer, &buffer);
-    json_begin_object(&writer, NULL);
+    json_begin_object(&writer, nullptr);
     json_begin_array(&writer, "empty");
     json_end_array(&writer);
     json_begin_array(&writer, "list");
-    json_write_u64(&writer, NULL, UINT64_MAX);
-    json_write_i64(&writer, NULL, INT64_MIN);
-    json_begin_object(&writer, NULL);
+    json_write_u64(&writer, nullptr, UINT64_MAX);
+    json_write_i64(&writer, nullptr, INT64_MIN);
+    json_begin_object(&writer, nullptr);
     json_end_object(&writer);
-    json_write_null(&writer, NULL);
+    json_write_null(&writer, nullptr);
     json_end_array(&writer);
     json_write_text(&writer, "text", "x");
-    json_write_text(&writer, "none", NULL);
+    json_write_text(&writer, "none", nullptr);
     json_write_bool(&writer, "yes", true);
     json_write_bool(&writer, "no", false);
     json_write_hex(&writer, "hex", "\x00\xff", 2);
@@ -52,7 +52,7 @@ UNIT_TEST(outermost_values_need_no_container)
     struct buffer buffer;
     struct json_writer writer;
     begin(&writer, &buffer);
-    json_write_text(&writer, NULL, "a");
+    json_write_text(&writer, nullptr, "a");
     assert_written(&buffer, "\"a\"");
 }
 
@@ -89,7 +89,7 @@ UNIT_TEST(text_is_escaped_where_json_terminals_or_utf8_need_it)
         struct buffer buffer;
         struct json_writer writer;
         begin(&writer, &buffer);
-        json_write_text(&writer, NULL, cases[i].text);
+        json_write_text(&writer, nullptr, cases[i].text);
         assert_written(&buffer, cases[i].json);
     }
 }
@@ -101,13 +101,13 @@ UNIT_TEST(each_byte_is_written_alike_at_each_position)
     struct buffer alone, among;
     for (unsigned byte = 0; byte < 256; byte++) {
         begin(&writer, &alone);
-        json_write_text_sized(&writer, NULL, &(char){(char)byte}, 1);
+        json_write_text_sized(&writer, nullptr, &(char){(char)byte}, 1);
         for (size_t at = 0; at < 16; at++) {
             char text[16];
             memset(text, 'a', sizeof(text));
             text[at] = (char)byte;
             begin(&writer, &among);
-            json_write_text_sized(&writer, NULL, text, sizeof(text));
+            json_write_text_sized(&writer, nullptr, text, sizeof(text));
             assert_int_equal(among.size, alone.size + sizeof(text) - 1);
             assert_memory_equal(among.data + 1 + at, alone.data + 1, alone.size - 2);
             buffer_clear(&among);
@@ -121,7 +121,7 @@ UNIT_TEST(sized_text_may_hold_zeros_and_ends_at_its_size)
     struct buffer buffer;
     struct json_writer writer;
     begin(&writer, &buffer);
-    json_begin_object(&writer, NULL);
+    json_begin_object(&writer, nullptr);
     json_write_text_sized(&writer, "a\n", "x\0y\xe2\x82\xac", 5); // the last character is cut
     json_end_object(&writer);
     assert_written(&buffer, "{\"a\\n\":\"x\\u0000y\\ufffd\\ufffd\"}");
@@ -150,7 +150,7 @@ UNIT_TEST(doubles_are_short_and_give_the_same_number_again)
         struct buffer buffer;
         struct json_writer writer;
         begin(&writer, &buffer);
-        json_write_double(&writer, NULL, cases[i].value);
+        json_write_double(&writer, nullptr, cases[i].value);
         assert_written(&buffer, cases[i].json);
     }
     uint64_t seed = 1;
@@ -163,7 +163,7 @@ UNIT_TEST(doubles_are_short_and_give_the_same_number_again)
         struct buffer buffer;
         struct json_writer writer;
         begin(&writer, &buffer);
-        json_write_double(&writer, NULL, value);
+        json_write_double(&writer, nullptr, value);
         struct json *json = json_parse((const char *)buffer.data, buffer.size, 1);
         double again;
         assert_true(json_to_double(json_root(json), &again));
@@ -178,10 +178,10 @@ UNIT_TEST(estimates_have_nine_digits_and_amounts_all)
     struct buffer buffer;
     struct json_writer writer;
     begin(&writer, &buffer);
-    json_write_estimate(&writer, NULL, 999999999);
-    json_write_estimate(&writer, NULL, 1234567891);
-    json_write_estimate(&writer, NULL, 7.5);
-    json_write_u64_text(&writer, NULL, UINT64_MAX);
+    json_write_estimate(&writer, nullptr, 999999999);
+    json_write_estimate(&writer, nullptr, 1234567891);
+    json_write_estimate(&writer, nullptr, 7.5);
+    json_write_u64_text(&writer, nullptr, UINT64_MAX);
     assert_written(&buffer, "999999999,1.23456789e+09,7.5,\"18446744073709551615\"");
 }
 
@@ -193,7 +193,7 @@ UNIT_TEST(long_hex_is_written_whole)
     struct buffer buffer;
     struct json_writer writer;
     begin(&writer, &buffer);
-    json_write_hex(&writer, NULL, bytes, sizeof bytes);
+    json_write_hex(&writer, nullptr, bytes, sizeof bytes);
     struct json *json = json_parse((const char *)buffer.data, buffer.size, 1);
     uint8_t again[1000];
     assert_true(json_to_hex(json_root(json), again, sizeof again));
@@ -211,7 +211,7 @@ UNIT_TEST(any_bytes_become_a_string_that_parses)
         struct buffer buffer;
         struct json_writer writer;
         begin(&writer, &buffer);
-        json_write_text_sized(&writer, NULL, bytes, sizeof bytes);
+        json_write_text_sized(&writer, nullptr, bytes, sizeof bytes);
         struct json *json = json_parse((const char *)buffer.data, buffer.size, 1);
         assert_true(json_is_text(json_root(json)));
         json_free(json);
@@ -224,8 +224,8 @@ UNIT_TEST(full_buffer_is_a_failure_not_half_a_document)
     char array[16];
     struct buffer buffer = buffer_init_fixed(array, sizeof array);
     struct json_writer writer = json_writer_init(&buffer);
-    json_begin_array(&writer, NULL);
-    json_write_text(&writer, NULL, "longer than sixteen");
+    json_begin_array(&writer, nullptr);
+    json_write_text(&writer, nullptr, "longer than sixteen");
     json_end_array(&writer);
     assert_true(buffer.failed);
 }

@@ -10,9 +10,9 @@ static void assert_writes(const struct schema *schema, const void *row, const ch
     char text[1024] = "";
     struct buffer out = buffer_init_fixed(text, sizeof(text) - 1);
     struct json_writer writer = json_writer_init(&out);
-    struct sink sink = sink_make(&sink_json, &writer, schema, NULL);
+    struct sink sink = sink_make(&sink_json, &writer, schema, nullptr);
     sink_put(&sink, row, schema->row_size);
-    for (char *quote; (quote = strchr(text, '"')) != NULL;)
+    for (char *quote; (quote = strchr(text, '"')) != nullptr;)
         *quote = '\'';
     assert_string_equal(text, wanted);
 }
@@ -35,21 +35,21 @@ struct values {
 UNIT_TEST(each_type_is_read_with_its_size_and_written_in_its_form)
 {
     static const struct column columns[] = {
-        COLUMN("flag", values, flag, BOOL, NULL),
-        COLUMN("small", values, small, COUNT, NULL),
-        COLUMN("port", values, port, COUNT, NULL),
-        COLUMN("level", values, level, INTEGER, NULL),
-        COLUMN("bits", values, bits, BITS, NULL),
-        COLUMN("large", values, large, COUNT, NULL),
-        COLUMN("sats", values, large, SATS, NULL),
-        COLUMN("exact", values, third, NUMBER, NULL),
-        COLUMN("about", values, third, ESTIMATE, NULL),
-        COLUMN("text", values, text, TEXT, NULL),
-        COLUMN("time", values, time, TIME, NULL),
-        COLUMN("work", values, work, DECIMAL, NULL),
-        COLUMN("id", values, id, ID, NULL),
-        COLUMN("block", values, id, BLOCK_ID, NULL),
-        COLUMN("tag", values, tag, HEX, NULL),
+        COLUMN("flag", values, flag, BOOL, nullptr),
+        COLUMN("small", values, small, COUNT, nullptr),
+        COLUMN("port", values, port, COUNT, nullptr),
+        COLUMN("level", values, level, INTEGER, nullptr),
+        COLUMN("bits", values, bits, BITS, nullptr),
+        COLUMN("large", values, large, COUNT, nullptr),
+        COLUMN("sats", values, large, SATS, nullptr),
+        COLUMN("exact", values, third, NUMBER, nullptr),
+        COLUMN("about", values, third, ESTIMATE, nullptr),
+        COLUMN("text", values, text, TEXT, nullptr),
+        COLUMN("time", values, time, TIME, nullptr),
+        COLUMN("work", values, work, DECIMAL, nullptr),
+        COLUMN("id", values, id, ID, nullptr),
+        COLUMN("block", values, id, BLOCK_ID, nullptr),
+        COLUMN("tag", values, tag, HEX, nullptr),
     };
     static const struct schema schema = SCHEMA(values, columns);
     struct values row = {true,    255,   65535,  -2,       0x0d00ffff, UINT64_MAX,
@@ -74,16 +74,16 @@ struct maybe {
 UNIT_TEST(conditions_make_a_value_null_or_leave_it_out)
 {
     static const struct column columns[] = {
-        COLUMN("a", maybe, text, TEXT, NULL, .omit = IF_UNSET),
-        COLUMN("b", maybe, text, TEXT, NULL, .null = IF_ZERO),
-        COLUMN("c", maybe, count, INTEGER, NULL, .omit = IF_ZERO),
-        COLUMN("d", maybe, count, INTEGER, NULL, .null = IF_NEGATIVE),
-        COLUMN("e", maybe, part, NUMBER, NULL, .null = IF_UNSET),
-        COLUMN("f", maybe, count, INTEGER, NULL, .null = UNLESS(maybe, is_known)),
-        COLUMN("g", maybe, count, INTEGER, NULL, .omit = UNLESS(maybe, is_known)),
+        COLUMN("a", maybe, text, TEXT, nullptr, .omit = IF_UNSET),
+        COLUMN("b", maybe, text, TEXT, nullptr, .null = IF_ZERO),
+        COLUMN("c", maybe, count, INTEGER, nullptr, .omit = IF_ZERO),
+        COLUMN("d", maybe, count, INTEGER, nullptr, .null = IF_NEGATIVE),
+        COLUMN("e", maybe, part, NUMBER, nullptr, .null = IF_UNSET),
+        COLUMN("f", maybe, count, INTEGER, nullptr, .null = UNLESS(maybe, is_known)),
+        COLUMN("g", maybe, count, INTEGER, nullptr, .omit = UNLESS(maybe, is_known)),
     };
     static const struct schema schema = SCHEMA(maybe, columns);
-    assert_writes(&schema, &(struct maybe){NULL, 0, NAN, false},
+    assert_writes(&schema, &(struct maybe){nullptr, 0, NAN, false},
                   "'b':null,'d':0,'e':null,'f':null");
     assert_writes(&schema, &(struct maybe){"", -1, 0, true},
                   "'a':'','b':null,'c':-1,'d':null,'e':0,'f':-1,'g':-1");
@@ -110,8 +110,8 @@ static void put_items(struct sink *sink, const void *parent)
 
 static const struct item items[] = {{"x", 1}, {"y", 2}};
 static const struct column item_columns[] = {
-    COLUMN("name", item, name, TEXT, NULL),
-    COLUMN("count", item, count, COUNT, NULL),
+    COLUMN("name", item, name, TEXT, nullptr),
+    COLUMN("count", item, count, COUNT, nullptr),
 };
 static const struct schema object_schema = SCHEMA(item, item_columns);
 
@@ -121,10 +121,10 @@ UNIT_TEST(list_has_the_shape_of_its_rows_also_when_empty)
     static const struct schema value = SCHEMA(item, item_columns, .shape = SCHEMA_VALUE);
     static const struct schema pair = SCHEMA(item, item_columns, .shape = SCHEMA_PAIR);
     static const struct column columns[] = {
-        LIST("objects", put_items, object_schema, NULL),
-        LIST("pairs", put_items, pair, NULL),
-        LIST("tuples", put_items, tuple, NULL, .null = IF_UNSET),
-        LIST("values", put_items, value, NULL, .omit = IF_UNSET),
+        LIST("objects", put_items, object_schema, nullptr),
+        LIST("pairs", put_items, pair, nullptr),
+        LIST("tuples", put_items, tuple, nullptr, .null = IF_UNSET),
+        LIST("values", put_items, value, nullptr, .omit = IF_UNSET),
     };
     static const struct schema schema = SCHEMA(shelf, columns);
     assert_writes(&schema, &(struct shelf){items, 0}, "'objects':[],'pairs':{},'tuples':null");
@@ -136,12 +136,12 @@ UNIT_TEST(list_has_the_shape_of_its_rows_also_when_empty)
 UNIT_TEST(row_is_nested_or_inline_and_may_be_missing)
 {
     static const struct column columns[] = {
-        NESTED_BY("at", put_items, object_schema, NULL, .null = IF_UNSET),
-        NESTED_BY("by", put_items, object_schema, NULL, .omit = IF_UNSET),
+        NESTED_BY("at", put_items, object_schema, nullptr, .null = IF_UNSET),
+        NESTED_BY("by", put_items, object_schema, nullptr, .omit = IF_UNSET),
         INLINE_AT(shelf, items, object_schema, .omit = IF_UNSET),
     };
     static const struct schema schema = SCHEMA(shelf, columns);
-    assert_writes(&schema, &(struct shelf){NULL, 0}, "'at':null");
+    assert_writes(&schema, &(struct shelf){nullptr, 0}, "'at':null");
     assert_writes(&schema, &(struct shelf){items, 1},
                   "'at':{'name':'x','count':1},'by':{'name':'x','count':1},'name':'x','count':1");
 }
@@ -154,15 +154,16 @@ static void put_late(struct sink *sink, const void *parent)
 
 UNIT_TEST(late_read_in_a_nested_row_makes_the_whole_output_late)
 {
-    static const struct column inner_columns[] = {NESTED_BY("by", put_late, object_schema, NULL)};
+    static const struct column inner_columns[] = {
+        NESTED_BY("by", put_late, object_schema, nullptr)};
     static const struct schema inner = SCHEMA(shelf, inner_columns);
-    static const struct column columns[] = {GROUP("group", shelf, inner, NULL)};
+    static const struct column columns[] = {GROUP("group", shelf, inner, nullptr)};
     static const struct schema schema = SCHEMA(shelf, columns);
     for (size_t count = 0; count < 2; count++) {
         char text[256];
         struct buffer out = buffer_init_fixed(text, sizeof(text));
         struct json_writer writer = json_writer_init(&out);
-        struct sink sink = sink_make(&sink_json, &writer, &schema, NULL);
+        struct sink sink = sink_make(&sink_json, &writer, &schema, nullptr);
         SINK_PUT(&sink, (&(struct shelf){items, count}));
         assert_int_equal(sink.is_late, count == 0);
     }

@@ -45,7 +45,7 @@ static struct json *parse_line(const struct capture *capture)
     assert_true(capture->size > 0 && capture->line[capture->size - 1] == '\n');
     assert_int_equal(strlen(capture->line), capture->size); // no zero inside
     struct json *json = json_parse(capture->line, capture->size, 1000);
-    if (json == NULL)
+    if (json == nullptr)
         fail_msg("no JSON: %s", capture->line);
     return json;
 }
@@ -71,7 +71,7 @@ UNIT_TEST(json_line_is_one_object_with_the_same_content)
     struct capture capture;
     struct log *log = open_log(&capture, LOG_FORM_JSON);
     log_event(log, LOG_INFO, "stratum", "miner \"connected\"", LOG_TEXT("user", "a b"),
-              LOG_TEXT("none", NULL), LOG_I64("delta", -5), LOG_U64("id", 7),
+              LOG_TEXT("none", nullptr), LOG_I64("delta", -5), LOG_U64("id", 7),
               LOG_NUMBER("difficulty", 0.5), LOG_BOOL("known", false));
     assert_string_equal(
         capture.line,
@@ -108,7 +108,7 @@ UNIT_TEST(text_values_that_could_pass_for_other_fields_are_quoted)
     } cases[] = {
         {"plain-1.2/x", " v=plain-1.2/x\n"},
         {"", " v=\"\"\n"},
-        {NULL, " v=\"\"\n"},
+        {nullptr, " v=\"\"\n"},
         {"a b", " v=\"a b\"\n"},
         {"a=b", " v=\"a=b\"\n"},
         {"\"", " v=\"\\\"\"\n"},
@@ -149,7 +149,7 @@ UNIT_TEST(silent_log_stays_silent)
     assert_false(log_wants(log, LOG_ERROR));
     log_plain(log, LOG_ERROR, "p", "e");
     log_free(log);
-    log_free(NULL);
+    log_free(nullptr);
 }
 
 UNIT_TEST(level_names_are_the_four_words)

@@ -89,8 +89,8 @@ UNIT_TEST(buckets_are_cumulative, set_up, tear_down)
     struct test *test = *state;
     const struct prometheus_histogram histogram = {
         .sum = 8.5, .counts = {1, [11] = 2, [PROMETHEUS_BOUNDS_COUNT] = 1}};
-    prometheus_begin_histogram(&test->text, "wait_seconds", "How long.", NULL);
-    prometheus_add_histogram(&test->text, NULL, &histogram);
+    prometheus_begin_histogram(&test->text, "wait_seconds", "How long.", nullptr);
+    prometheus_add_histogram(&test->text, nullptr, &histogram);
     assert_text(test, "# HELP wait_seconds How long.\n"
                       "# TYPE wait_seconds histogram\n"
                       "wait_seconds_bucket{le=\"5e-05\"} 1\n"

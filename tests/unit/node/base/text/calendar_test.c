@@ -72,7 +72,7 @@ UNIT_TEST(time_zones_are_read_as_people_write_them)
     static const struct {
         const char *text;
         int32_t offset_s;
-        const char *written; // NULL: invalid
+        const char *written; // nullptr: invalid
     } cases[] = {
         {"UTC", 0, "UTC"},
         {"z", 0, "UTC"},
@@ -83,21 +83,21 @@ UNIT_TEST(time_zones_are_read_as_people_write_them)
         {"+0530", 11 * HOUR / 2, "UTC+05:30"},
         {"-09:30", -19 * HOUR / 2, "UTC-09:30"},
         {"+14", 14 * HOUR, "UTC+14:00"},
-        {"+15", 0, NULL},
-        {"+1:5", 0, NULL},
-        {"+01:60", 0, NULL},
-        {"+", 0, NULL},
-        {"CET", 0, NULL},
-        {"1", 0, NULL},
-        {"+01:00x", 0, NULL},
-        {"+123", 0, NULL},
+        {"+15", 0, nullptr},
+        {"+1:5", 0, nullptr},
+        {"+01:60", 0, nullptr},
+        {"+", 0, nullptr},
+        {"CET", 0, nullptr},
+        {"1", 0, nullptr},
+        {"+01:00x", 0, nullptr},
+        {"+123", 0, nullptr},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         int32_t offset_s;
         char text[CALENDAR_TEXT_SIZE];
-        if (calendar_read_zone(cases[i].text, &offset_s) != (cases[i].written != NULL))
+        if (calendar_read_zone(cases[i].text, &offset_s) != (cases[i].written != nullptr))
             fail_msg("%s", cases[i].text);
-        if (cases[i].written == NULL)
+        if (cases[i].written == nullptr)
             continue;
         assert_int_equal(offset_s, cases[i].offset_s);
         calendar_write_zone(offset_s, text);

@@ -17,7 +17,7 @@ struct name_row {
     const char *name;
 };
 static const struct column name_columns[] = {
-    COLUMN("name", name_row, name, TEXT, NULL, .csv_head = "worker")};
+    COLUMN("name", name_row, name, TEXT, nullptr, .csv_head = "worker")};
 static const struct schema name_schema = SCHEMA(name_row, name_columns);
 
 UNIT_TEST(text_stays_text_in_a_spreadsheet)
@@ -72,11 +72,11 @@ struct portion {
     unsigned hidden;
 };
 static const struct column portion_columns[] = {
-    COLUMN("name", portion, name, TEXT, NULL, .null = IF_UNSET, .csv_head = "worker"),
-    COLUMN("hidden", portion, hidden, COUNT, NULL),
-    COLUMN("shares", portion, shares, ESTIMATE, NULL, .unit = UNIT_LARGE, .csv_head = "shares"),
-    COLUMN("part", portion, part, ESTIMATE, NULL, .unit = UNIT_PART, .csv_head = "percent"),
-    COLUMN("amount", portion, amount, TEXT, NULL, .unit = UNIT_AMOUNT, .csv_head = "amount"),
+    COLUMN("name", portion, name, TEXT, nullptr, .null = IF_UNSET, .csv_head = "worker"),
+    COLUMN("hidden", portion, hidden, COUNT, nullptr),
+    COLUMN("shares", portion, shares, ESTIMATE, nullptr, .unit = UNIT_LARGE, .csv_head = "shares"),
+    COLUMN("part", portion, part, ESTIMATE, nullptr, .unit = UNIT_PART, .csv_head = "percent"),
+    COLUMN("amount", portion, amount, TEXT, nullptr, .unit = UNIT_AMOUNT, .csv_head = "amount"),
 };
 static const struct schema portion_schema = SCHEMA(portion, portion_columns);
 
@@ -128,7 +128,7 @@ UNIT_TEST(row_and_its_json_give_the_same_line)
 {
     static const char text[] =
         "{\"name\":null,\"hidden\":7,\"shares\":1.5e12,\"part\":0.125,\"amount\":\"-1.50\"}";
-    const struct portion portion = {NULL, "-1.50", 1.5e12, 0.125, 7};
+    const struct portion portion = {nullptr, "-1.50", 1.5e12, 0.125, 7};
     struct json *json = json_parse(text, strlen(text), 20);
     struct csv csv = {.form = CSV_DECIMAL_COMMA};
     struct buffer out = buffer_init(1000);
@@ -198,9 +198,9 @@ UNIT_TEST(rows_are_sorted_by_time_then_by_arrival_and_notes_follow_once)
 UNIT_TEST(old_prices_and_unused_lines_are_noted)
 {
     static const char *const cases[][2] = {
-        {"90", NULL},
-        {"2026-12 90", NULL},
-        {"2026-12-31 90", NULL},
+        {"90", nullptr},
+        {"2026-12 90", nullptr},
+        {"2026-12-31 90", nullptr},
         {"2027 90", "have an empty value (1)"},
         {"2026-12-30 90", "The payment of BTC on 2026-12-31 has a price that is 1 day old"},
         {"2026-11 90", "The payment of BTC on 2026-12-31 has a price that is 31 days old"},
@@ -215,7 +215,8 @@ UNIT_TEST(old_prices_and_unused_lines_are_noted)
         write_file(&file, &out);
         write_u8(&out, 0);
         const char *note = strstr((const char *)out.data, "Note: ");
-        if (cases[i][1] == NULL ? note != NULL : note == NULL || strstr(note, cases[i][1]) == NULL)
+        if (cases[i][1] == nullptr ? note != nullptr
+                                   : note == nullptr || strstr(note, cases[i][1]) == nullptr)
             fail_msg("%s: %s", cases[i][0], (const char *)out.data);
         buffer_clear(&out);
         payment_csv_clear(&file);

@@ -212,7 +212,7 @@ UNIT_TEST(unclear_prices_are_refused_with_line_value_and_cause)
     for (size_t i = 0; i < COUNT(cases); i++) {
         struct prices prices;
         struct error error;
-        if (prices_read(&prices, cases[i][0], &error) || strstr(error.text, cases[i][1]) == NULL)
+        if (prices_read(&prices, cases[i][0], &error) || strstr(error.text, cases[i][1]) == nullptr)
             fail_msg("%s: %s", cases[i][0], error.text);
         prices_clear(&prices);
     }

@@ -27,8 +27,8 @@ static struct step_sum sum_of(struct fixture *fixture, uint32_t script, enum min
 {
     struct step_sum sum = {.seconds = 0};
     struct script payout = maker_script(script);
-    const struct miner_span span = {history, fixture->now, NULL};
-    miner_book_each_stretch(fixture->book, script == 0 ? NULL : &payout, &span, add_step, &sum);
+    const struct miner_span span = {history, fixture->now, nullptr};
+    miner_book_each_stretch(fixture->book, script == 0 ? nullptr : &payout, &span, add_step, &sum);
     return sum;
 }
 
@@ -36,7 +36,7 @@ static struct best_shares best_of(struct fixture *fixture, uint32_t script)
 {
     struct best_shares best;
     struct script payout = maker_script(script);
-    miner_book_best_shares(fixture->book, script == 0 ? NULL : &payout, &best);
+    miner_book_best_shares(fixture->book, script == 0 ? nullptr : &payout, &best);
     return best;
 }
 
@@ -73,7 +73,7 @@ UNIT_TEST(history_of_the_node_ends_with_the_last_share_of_any_address, set_up, t
     for (int i = 0; i < 2; i++) {
         pass_s(fixture, 100);
         const struct miner_span span = {.now = fixture->now};
-        assert_int_equal(miner_book_times(fixture->book, NULL, &span).share_at, BEGIN_S + 45);
+        assert_int_equal(miner_book_times(fixture->book, nullptr, &span).share_at, BEGIN_S + 45);
         restart(fixture, 10);
     }
 }

@@ -20,7 +20,7 @@ struct fixture {
     struct store *store;
     struct miner_book *book;
     struct now now;
-    const struct book_clock *clock; // NULL: the clock is right
+    const struct book_clock *clock; // nullptr: the clock is right
     size_t addresses_max, workers_max;
     bool is_guest;           // applies to the next connections
     bool has_aux_address;    // likewise
@@ -86,7 +86,7 @@ static inline void restart(struct fixture *fixture, int64_t down_s)
     open_book(fixture);
 }
 
-// address: with port; NULL for none.
+// address: with port; nullptr for none.
 static inline void connect_from(struct fixture *fixture, uint64_t session, uint32_t script,
                                 const char *worker, const char *address)
 {
@@ -97,7 +97,7 @@ static inline void connect_from(struct fixture *fixture, uint64_t session, uint3
                                         .worker = worker,
                                         .kind = "bitaxe",
                                         .team = "",
-                                        .aux_payout = fixture->has_aux_address ? &payout : NULL,
+                                        .aux_payout = fixture->has_aux_address ? &payout : nullptr,
                                         .payout = &payout};
     miner_book_connected(fixture->book, &view, fixture->now);
     if (session < 16)
@@ -107,7 +107,7 @@ static inline void connect_from(struct fixture *fixture, uint64_t session, uint3
 static inline void connect_as(struct fixture *fixture, uint64_t session, uint32_t script,
                               const char *worker)
 {
-    connect_from(fixture, session, script, worker, NULL);
+    connect_from(fixture, session, script, worker, nullptr);
 }
 
 static inline void judge(struct fixture *fixture, uint64_t session, enum stratum_verdict verdict,
@@ -116,7 +116,7 @@ static inline void judge(struct fixture *fixture, uint64_t session, enum stratum
     struct stratum_checked_share checked = {
         .channel = {session},
         .worker =
-            session < 16 && fixture->workers[session] != NULL ? fixture->workers[session] : "",
+            session < 16 && fixture->workers[session] != nullptr ? fixture->workers[session] : "",
         .verdict = verdict,
         .difficulty = 2,
         .foreign_percent = fixture->foreign_percent,

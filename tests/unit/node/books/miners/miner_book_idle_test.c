@@ -235,10 +235,10 @@ UNIT_TEST(absent_workers_can_be_removed, set_up, tear_down)
     miner_book_gone(fixture->book, (struct channel_id){2}, fixture->now);
     assert_int_equal(miner_book_remove(fixture->book, &payout, "c", fixture->now), 0);
     assert_int_equal(miner_book_remove(fixture->book, &payout, "d", fixture->now), 0);
-    assert_int_equal(miner_book_remove(fixture->book, &other, NULL, fixture->now), 0);
+    assert_int_equal(miner_book_remove(fixture->book, &other, nullptr, fixture->now), 0);
     assert_int_equal(miner_book_remove(fixture->book, &payout, "a", fixture->now), 1);
     assert_int_equal(count(fixture, WORKER_AWAY), 1);
-    assert_int_equal(miner_book_remove(fixture->book, &payout, NULL, fixture->now), 1);
+    assert_int_equal(miner_book_remove(fixture->book, &payout, nullptr, fixture->now), 1);
     restart(fixture, 0);
     assert_false(has_worker(fixture, "a") || has_worker(fixture, "b"));
     assert_true(has_worker(fixture, "c"));

@@ -139,7 +139,7 @@ static void copy_file(const char *from, const char *to)
 {
     char bytes[4096];
     FILE *in = fopen(from, "rb"), *out = fopen(to, "wb");
-    assert_true(in != NULL && out != NULL);
+    assert_true(in != nullptr && out != nullptr);
     for (size_t size; (size = fread(bytes, 1, sizeof(bytes), in)) > 0;)
         assert_int_equal(fwrite(bytes, 1, size, out), size);
     fclose(in);
@@ -171,7 +171,7 @@ static struct store *released_records(const char *release)
     struct store *disk = store_lmdb_open(&options, &error);
     struct store *records = store_memory_new();
     assert_non_null(disk);
-    assert_true(raw_each(disk, STORE_WORKERS, NULL, 0, copy_record, records));
+    assert_true(raw_each(disk, STORE_WORKERS, nullptr, 0, copy_record, records));
     store_close(disk);
     test_folder_remove(&folder);
     return records;
@@ -213,9 +213,9 @@ UNIT_TEST(records_of_a_release_are_read_and_written_alike, set_up, tear_down)
     assert_int_equal(wall_seconds(hall->seen_at), 1798237094);
     book->options.store = fixture->store;
     walk = worker_order_walk(&book->workers, 0);
-    for (struct worker *worker; (worker = worker_order_next(&walk)) != NULL;)
+    for (struct worker *worker; (worker = worker_order_next(&walk)) != nullptr;)
         miner_book_keep_worker(book, worker, now);
-    raw_each(records, STORE_WORKERS, NULL, 0, assert_saved_again, fixture->store);
+    raw_each(records, STORE_WORKERS, nullptr, 0, assert_saved_again, fixture->store);
     miner_book_free(book, now);
     store_close(records);
 }
@@ -265,11 +265,11 @@ static void add_stretch(void *context, const struct miner_stretch *stretch)
 static void assert_workers_add_up_to_the_node(struct fixture *fixture, enum miner_history history)
 {
     struct chart_sum sum = {.sign = -1};
-    struct miner_span span = {history, fixture->now, NULL};
+    struct miner_span span = {history, fixture->now, nullptr};
     struct worker_walk walk = worker_order_walk(&fixture->book->workers, 0);
-    miner_book_each_stretch(fixture->book, NULL, &span, add_stretch, &sum);
+    miner_book_each_stretch(fixture->book, nullptr, &span, add_stretch, &sum);
     sum.sign = 1;
-    for (const struct worker *worker; (worker = worker_order_next(&walk)) != NULL;) {
+    for (const struct worker *worker; (worker = worker_order_next(&walk)) != nullptr;) {
         sum.count = 0;
         span.worker = worker->entry->name;
         assert_true(miner_book_each_stretch(fixture->book, &worker->group->payout, &span,
@@ -330,9 +330,9 @@ static uint64_t add_until_killed(struct store *store, struct store_entry *entry)
 
 static void assert_charts_have_all_shares(struct fixture *fixture)
 {
-    const struct miner_span span = {MINER_WEEK, fixture->now, NULL};
+    const struct miner_span span = {MINER_WEEK, fixture->now, nullptr};
     struct chart_sum node = {.sign = 1};
-    miner_book_each_stretch(fixture->book, NULL, &span, add_stretch, &node);
+    miner_book_each_stretch(fixture->book, nullptr, &span, add_stretch, &node);
     assert_true(node.seen > 0);
     for (size_t i = 0; i < fixture->book->groups_count; i++) {
         const struct payout_group *group = fixture->book->groups[i];
@@ -353,7 +353,7 @@ static void kill_migration_at_each_write(struct fixture *fixture, const char *re
         miner_book_free(fixture->book, fixture->now);
         store_close(fixture->store);
         fixture->store = store_memory_new();
-        raw_each(records, STORE_WORKERS, NULL, 0, copy_record, fixture->store);
+        raw_each(records, STORE_WORKERS, nullptr, 0, copy_record, fixture->store);
         go_to_last_share(fixture);
         killed = (struct killed_store){*fixture->store->kind, fixture->store->kind, writes};
         killed.kind.add = add_until_killed;

@@ -41,8 +41,8 @@ UNIT_TEST(devices_with_one_name_can_work_for_different_pools, set_up, tear_down)
         judge(fixture, i % 4 == 0 ? 1 : 2, STRATUM_ACCEPTED, 3);
     }
     restart(fixture, 1);
-    assert_true(fabs(miner_book_parts(fixture->book, NULL, RATE_10M, fixture->now).foreign - 0.25) <
-                0.02);
+    assert_true(fabs(miner_book_parts(fixture->book, nullptr, RATE_10M, fixture->now).foreign -
+                     0.25) < 0.02);
     struct miner_view miner = get_miner(fixture, 1);
     assert_true(fabs(miner.foreign_hashrate_1d / miner.figures.hashrates[RATE_1D] - 0.25) < 0.01);
 }
@@ -101,7 +101,7 @@ static struct stretch_list get_worker_history(struct fixture *fixture, const cha
 
 static struct stretch_list get_history(struct fixture *fixture, enum miner_history which)
 {
-    return get_worker_history(fixture, NULL, which);
+    return get_worker_history(fixture, nullptr, which);
 }
 
 static uint32_t count_accepted(struct fixture *fixture, const char *worker)

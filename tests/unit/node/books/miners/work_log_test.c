@@ -184,15 +184,15 @@ static void check_crash(const struct fixture *fixture, size_t writes, long sent)
 {
     struct fixture after;
     start_after(fixture, writes, &after);
-    long kept = in_statement(&after, 1, "rig"), of_address = in_chart(&after, NULL, MINER_WEEK);
+    long kept = in_statement(&after, 1, "rig"), of_address = in_chart(&after, nullptr, MINER_WEEK);
     assert_true(kept >= sent - 2 && kept <= sent);
     assert_true(of_address >= 2 * (sent - 2) && of_address <= 2 * sent);
     for (int start = 0; start < 3; start++) {
         assert_shares(&after, "rig", kept + start);
         assert_int_equal(in_statement(&after, 1, "old"), 30);
-        const struct miner_span week = {MINER_WEEK, after.now, NULL};
+        const struct miner_span week = {MINER_WEEK, after.now, nullptr};
         long of_node = 0;
-        assert_true(miner_book_each_stretch(after.book, NULL, &week, add_accepted, &of_node));
+        assert_true(miner_book_each_stretch(after.book, nullptr, &week, add_accepted, &of_node));
         assert_int_equal(of_node, of_address + start);
         assert_int_equal(get_miner(&after, 1).figures.shares[STRATUM_ACCEPTED], of_address + start);
         connect_as(&after, 1, 1, "rig");
@@ -253,7 +253,7 @@ UNIT_TEST(crash_keeps_hashrate_rejects_and_best_share, set_up, tear_down)
     assert_near(worker.figures.best_difficulty, 99);
     assert_true(fabs(worker.figures.hashrates[RATE_10M] / before.figures.hashrates[RATE_10M] - 1) <
                 0.01);
-    miner_book_best_shares(after.book, NULL, &best);
+    miner_book_best_shares(after.book, nullptr, &best);
     assert_near(best.items[0].difficulty, 99);
     assert_string_equal(best.items[0].worker, "rig");
     assert_int_equal(in_statement(&after, 1, "rig"), 0); // the work was for a fall-back pool
@@ -318,7 +318,7 @@ UNIT_TEST(old_periods_merge_into_hours_and_days, set_up, tear_down)
                     11500); // with address and node
     assert_in_range(bytes_of(fixture->store, RECORD_WORK_LOG), 1, 600);
     assert_int_equal(in_chart(fixture, "rig", MINER_DAY), CHART_DAY_STEPS - 1);
-    assert_int_equal(in_chart(fixture, "rig", MINER_WEEK), in_chart(fixture, NULL, MINER_WEEK));
+    assert_int_equal(in_chart(fixture, "rig", MINER_WEEK), in_chart(fixture, nullptr, MINER_WEEK));
     pass_s(fixture, 8 * WORK_DAY_S);
     merge_log(fixture);
     merge_log(fixture);
@@ -386,7 +386,7 @@ UNIT_TEST(farm_is_removed_in_steps_and_a_returning_worker_stays, set_up, tear_do
     fixture->workers_max = 999;
     restart(fixture, 0);
     farm_mines(fixture, 1, 999);
-    assert_int_equal(miner_book_remove(fixture->book, &payout, NULL, fixture->now), 999);
+    assert_int_equal(miner_book_remove(fixture->book, &payout, nullptr, fixture->now), 999);
     assert_int_equal(get_miner(fixture, 1).workers_count, 999 - FORGOTTEN_AT_ONCE);
     connect_as(fixture, 1, 1, "s000999");
     assert_true(miner_book_tick(fixture->book, fixture->now));
@@ -415,7 +415,7 @@ UNIT_TEST(removal_awaits_its_last_step_if_the_other_workers_return, set_up, tear
     fixture->workers_max = 999;
     restart(fixture, 0);
     farm_mines(fixture, 1, 2 * FORGOTTEN_AT_ONCE + 1);
-    miner_book_remove(fixture->book, &payout, NULL, fixture->now);
+    miner_book_remove(fixture->book, &payout, nullptr, fixture->now);
     uint64_t first_step = store_flush(fixture->store);
     assert_true(miner_book_tick(fixture->book, fixture->now));
     snprintf(last, sizeof(last), "s%06d", 2 * FORGOTTEN_AT_ONCE + 1);
@@ -458,8 +458,8 @@ UNIT_TEST(evicted_address_stays_in_the_chart_of_the_node, set_up, tear_down)
     for (uint32_t script = 1; script <= 9; script++)
         farm_mines(fixture, script, 1);
     restart(fixture, 0);
-    const struct miner_span day = {MINER_DAY, fixture->now, NULL};
-    assert_true(miner_book_each_stretch(fixture->book, NULL, &day, add_accepted, &of_node));
+    const struct miner_span day = {MINER_DAY, fixture->now, nullptr};
+    assert_true(miner_book_each_stretch(fixture->book, nullptr, &day, add_accepted, &of_node));
     assert_int_equal(of_node, 9);
 }
 
@@ -475,7 +475,7 @@ UNIT_TEST(clock_that_is_set_back_into_merged_periods_adds_to_the_charts, set_up,
             restart(fixture, 0);
         mine(fixture, 12);
         assert_shares(fixture, "rig", 12 + 12 * round);
-        assert_int_equal(in_chart(fixture, NULL, MINER_DAY), 12 + 12 * round);
+        assert_int_equal(in_chart(fixture, nullptr, MINER_DAY), 12 + 12 * round);
     }
 }
 
@@ -486,7 +486,7 @@ UNIT_TEST(parts_of_a_day_share_one_read_until_it_changes, set_up, tear_down)
     struct work_days *days = fixture->book->days;
     struct hanging_store hanging;
     struct work_list list = {};
-    const struct work_part first = {NULL, 1}, second = {"s000001", 1};
+    const struct work_part first = {nullptr, 1}, second = {"s000001", 1};
     farm_mines(fixture, 1, 3);
     merge_log(fixture);
     assert_int_equal(work_days_read_part(days, &payout, FIRST_DAY, first, &list), FOUND_YES);
@@ -540,7 +540,7 @@ UNIT_TEST(shortened_log_has_only_the_present_period, set_up, tear_down)
     submit(fixture, 1, 1, "rig");
     merge_log(fixture);
     assert_shares(fixture, "rig", 611);
-    assert_int_equal(in_chart(fixture, NULL, MINER_WEEK), 611);
+    assert_int_equal(in_chart(fixture, nullptr, MINER_WEEK), 611);
 }
 
 static uint32_t draw(struct fixture *fixture, uint32_t count)
@@ -553,7 +553,7 @@ static uint32_t draw(struct fixture *fixture, uint32_t count)
 UNIT_TEST(packed_steps_agree_with_an_array, set_up, tear_down)
 {
     enum { COUNT = 700 };
-    struct steps *list = NULL;
+    struct steps *list = nullptr;
     struct bucket wanted[COUNT] = {};
     for (int round = 0; round < 100; round++) {
         struct bucket read[COUNT] = {};
@@ -577,7 +577,7 @@ static size_t count_entries(const struct fixture *fixture)
 {
     size_t count = 0;
     for (const struct work_address *address = TAILQ_FIRST(&fixture->book->days->table.all);
-         address != NULL; address = TAILQ_NEXT(address, in_all))
+         address != nullptr; address = TAILQ_NEXT(address, in_all))
         count += address->count;
     return count;
 }
@@ -717,7 +717,7 @@ static void disturb(struct fixture *fixture, struct recorder *recorder, uint32_t
     } else if (event == 1) {
         fixture->now.wall.ms = 1000 * (BEGIN_S + draw(fixture, 4 * WORK_DAY_S));
     } else if (event == 2) {
-        miner_book_remove(fixture->book, &payout, NULL, fixture->now);
+        miner_book_remove(fixture->book, &payout, nullptr, fixture->now);
     } else if (event == 3) {
         work_days_join_commit(fixture->book->days, fixture->now);
     } else if (event == 4) {
@@ -770,11 +770,11 @@ UNIT_TEST(charts_stay_exact_in_any_order_of_failures, set_up, tear_down)
             submit(fixture, script, script, "rig");
             sent[script]++;
             disturb_merge(fixture, &recorder);
-            const struct miner_span week = {MINER_WEEK, fixture->now, NULL};
+            const struct miner_span week = {MINER_WEEK, fixture->now, nullptr};
             long of_node = 0;
-            miner_book_each_stretch(fixture->book, NULL, &week, add_accepted, &of_node);
+            miner_book_each_stretch(fixture->book, nullptr, &week, add_accepted, &of_node);
             assert_int_equal(of_node, sent[1] + sent[2]);
-            assert_int_equal(in_chart(fixture, NULL, MINER_WEEK), sent[1]);
+            assert_int_equal(in_chart(fixture, nullptr, MINER_WEEK), sent[1]);
             assert_int_equal(in_chart(fixture, "rig", MINER_WEEK), sent[1]);
         }
         recorder_clear(&recorder, fixture->store);

@@ -20,7 +20,7 @@ static void connect_all(struct fixture *fixture)
 
 static size_t number_of(const struct worker *worker)
 {
-    return strtoul(worker->entry->name + 1, NULL, 10);
+    return strtoul(worker->entry->name + 1, nullptr, 10);
 }
 
 UNIT_TEST(new_name_moves_the_pointers_of_one_small_block, set_up, tear_down)
@@ -67,7 +67,7 @@ UNIT_TEST(walk_in_steps_finds_each_worker_once_while_others_leave, set_up, tear_
 
 static size_t count_mining(const struct fixture *fixture)
 {
-    return miner_book_count_workers(fixture->book, NULL, fixture->now).of[WORKER_MINING];
+    return miner_book_count_workers(fixture->book, nullptr, fixture->now).of[WORKER_MINING];
 }
 
 static void make_large(struct fixture *fixture)

@@ -87,7 +87,7 @@ static struct made_share make_share(struct test *test, struct port_node *node, u
                                     .script = maker_script(miner / 2),
                                     .aux_script = miner % 2 == 1 ? maker_aux_script(miner)
                                                                  : (struct script){.size = 0},
-                                    .aux_work = tip == 0 ? NULL : &work,
+                                    .aux_work = tip == 0 ? nullptr : &work,
                                     .want = test->want};
     assert_true(maker_share(node->chain, &spec, &made));
     assert_int_equal(maker_add(node->chain, &made, SHARECHAIN_OWN), VERDICT_VALID);
@@ -110,7 +110,7 @@ static void follow_late(const struct test *test, uint8_t tip, int64_t lag_s)
                                        .time = (uint32_t)test->clock_s,
                                        .min_time = (uint32_t)(test->clock_s - lag_s)};
     do
-        aux_book_follow(test->book, tip == 0 ? NULL : &aux);
+        aux_book_follow(test->book, tip == 0 ? nullptr : &aux);
     while (aux_book_has_more(test->book));
 }
 
@@ -124,7 +124,7 @@ static uint64_t count(const struct aux_book *book)
 {
     uint64_t sum = 0;
     size_t cursor = 0;
-    for (const struct aux_pair *pair; (pair = aux_book_next(book, &cursor)) != NULL;)
+    for (const struct aux_pair *pair; (pair = aux_book_next(book, &cursor)) != nullptr;)
         sum += 1000 + pair->shares;
     return sum;
 }
@@ -136,7 +136,7 @@ UNIT_TEST(book_is_current_only_after_all_links_also_with_a_late_read, set_up, te
     follow(test, 0);
     assert_true(aux_book_is_current(test->book) && count(test->book) == 0);
     mine(test, 6, 1, 1);
-    aux_book_follow(test->book, NULL);
+    aux_book_follow(test->book, nullptr);
     assert_true(aux_book_has_more(test->book) && count(test->book) == 1004);
     late_read_after(&hanging, test->node.store, 0);
     follow(test, 0);
@@ -291,10 +291,10 @@ UNIT_TEST(book_of_a_pool_with_one_coin_is_empty, set_up, tear_down)
     port_node_open(&node, &pool, 2);
     port_node_grow(&node, &(struct port_growth){1, .seconds = 30, .scripts = 1}, &test->clock_s);
     struct aux_book *book = aux_book_new(&node.env, node.chain, node.store);
-    aux_book_follow(book, NULL);
+    aux_book_follow(book, nullptr);
     assert_int_equal(count(book), 0);
     aux_book_free(book);
-    aux_book_free(NULL);
+    aux_book_free(nullptr);
     port_node_close(&node);
 }
 
@@ -332,8 +332,8 @@ UNIT_TEST(unchanged_tip_costs_no_search_for_the_window, set_up, tear_down)
     struct test *test = *state;
     mine(test, 1, 1, 1);
     *calls() = (struct calls){};
-    aux_book_follow(test->book, NULL);
-    aux_book_follow(test->book, NULL);
+    aux_book_follow(test->book, nullptr);
+    aux_book_follow(test->book, nullptr);
     assert_int_equal(calls()->windows, 1);
 }
 

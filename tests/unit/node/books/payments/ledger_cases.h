@@ -79,8 +79,9 @@ static inline void ask(struct test *test, enum coin coin, int64_t height)
         for (size_t i = 0; i < count; i++) {
             struct hash256 id = id_at(test, questions[i].height);
             bool has_it = !questions[i].is_by_id && questions[i].height <= height;
-            ledger_receive(test->ledger, coin,
-                           &(struct ledger_answer){&questions[i], has_it ? &id : NULL, NULL, NULL});
+            ledger_receive(
+                test->ledger, coin,
+                &(struct ledger_answer){&questions[i], has_it ? &id : nullptr, nullptr, nullptr});
         }
     }
 }

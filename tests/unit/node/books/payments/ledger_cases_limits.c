@@ -52,7 +52,7 @@ UNIT_TEST(one_request_has_few_blocks_to_pay_and_the_ledger_is_complete_after_all
     assert_int_equal(ledger_complete_height(test->ledger, COIN_AUX), -1);
     answer_at(test, 10);
     assert_int_equal(ledger_complete_height(test->ledger, COIN_AUX), 0); // none is scanned yet
-    ledger_set_tip(test->ledger, COIN_AUX, NULL);
+    ledger_set_tip(test->ledger, COIN_AUX, nullptr);
     assert_int_equal(ledger_complete_height(test->ledger, COIN_AUX), -1);
 }
 
@@ -164,7 +164,7 @@ UNIT_TEST(old_find_stays_without_its_outputs_and_an_old_orphan_goes, set_up, tea
     answer_at(test, 1000);
     assert_null(ledger_find(test->ledger, COIN_AUX, &orphan));
     assert_int_equal(ledger_blocks(test->ledger, COIN_AUX).count, LEDGER_AUX_MAX + 1);
-    assert_true(found->outputs == NULL && !ledger_is_pool_block(found));
+    assert_true(found->outputs == nullptr && !ledger_is_pool_block(found));
 }
 
 UNIT_TEST(own_coin_keeps_more_blocks_than_the_auxiliary_one, set_up, tear_down)
@@ -196,7 +196,7 @@ UNIT_TEST(claim_that_came_first_goes_first_and_finds_are_no_claims, set_up, tear
         if (height < 502)
             continue;
         ledger_follow(test->ledger);
-        assert_int_equal(ledger_find(test->ledger, COIN_AUX, &first) == NULL, height == 503);
+        assert_int_equal(ledger_find(test->ledger, COIN_AUX, &first) == nullptr, height == 503);
     }
     assert_int_equal(ledger_blocks(test->ledger, COIN_AUX).items[0]->height, 1);
 }
@@ -209,7 +209,7 @@ UNIT_TEST(share_below_all_blocks_counts_unless_the_ledger_is_full_of_final_ones,
     struct hash256 share = mine_aux_block(test, 8);
     answer_at(test, 1000);
     assert_true(has_share(test, &share));
-    ledger_set_tip(test->ledger, COIN_AUX, NULL);
+    ledger_set_tip(test->ledger, COIN_AUX, nullptr);
     for (int64_t height = 7; height < 7 + LEDGER_AUX_MAX; height++)
         ledger_store_block(test->ledger, add_share_without_outputs(test, height));
     share = mine_aux_block(test, 6);

@@ -189,7 +189,7 @@ UNIT_TEST(restart_keeps_the_state_and_the_share_of_each_block, set_up, tear_down
     assert_true(hash_is_zero(&own[0]->share) && own[1]->share.bytes[0] == 6);
     assert_true(aux[0]->state == BLOCK_PENDING && aux[1]->state == BLOCK_ORPHANED);
     assert_true(aux[2]->state == BLOCK_IN_CHAIN && aux[3]->state == BLOCK_ORPHANED);
-    assert_true(aux[4]->share.bytes[0] == 2 && aux[0]->outputs == NULL);
+    assert_true(aux[4]->share.bytes[0] == 2 && aux[0]->outputs == nullptr);
 }
 
 UNIT_TEST(find_that_is_mature_only_by_its_own_record_waits_for_the_daemon, set_up, tear_down)
@@ -319,7 +319,7 @@ UNIT_TEST(mark_of_missing_pairs_stays_without_a_daemon_and_with_unread_blocks, s
     payments_mark_unpaired(test->node.store, 1);
     ledger_follow(test->ledger);
     answer_at(test, 1);
-    ledger_scan_block(test->ledger, COIN_AUX, NULL, 0);
+    ledger_scan_block(test->ledger, COIN_AUX, nullptr, 0);
     answer_at(test, 1);
     assert_int_equal(payments_read_unpaired(test->node.store, &until_s), FOUND_YES);
 }

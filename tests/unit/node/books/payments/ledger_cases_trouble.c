@@ -27,7 +27,7 @@ UNIT_TEST(slow_disk_neither_changes_nor_loses_a_payment, set_up, tear_down)
     for (size_t i = 0; i < 2; i++) {
         struct hash256 id = id_at(test, questions[i].height);
         ledger_receive(test->ledger, COIN_AUX,
-                       &(struct ledger_answer){&questions[i], &id, NULL, NULL});
+                       &(struct ledger_answer){&questions[i], &id, nullptr, nullptr});
     }
     assert_true(ledger_follow(test->ledger));
     hanging_store_respond(&hanging, test->node.store);
@@ -139,7 +139,7 @@ UNIT_TEST(late_removal_of_payments_is_repeated_without_a_daemon, set_up, tear_do
     hanging_store_respond(&hanging, test->node.store);
     assert_true(block->state == BLOCK_ORPHANED && !block->upkeep.is_settled);
     assert_int_equal(count_paid_outputs(test), 3);
-    ledger_set_tip(test->ledger, COIN_AUX, NULL);
+    ledger_set_tip(test->ledger, COIN_AUX, nullptr);
     ledger_follow(test->ledger);
     assert_int_equal(count_paid_outputs(test), 0);
 }

@@ -135,8 +135,9 @@ static void answer(struct watch *watch, int64_t tip, enum branch branch)
     while (ledger_questions(watch->test->ledger, watch->facts.coin, &question, 1) == 1) {
         const struct hash256 id = id_on(watch, question.height, branch);
         bool has_it = !question.is_by_id && question.height <= tip;
-        ledger_receive(watch->test->ledger, watch->facts.coin,
-                       &(struct ledger_answer){.question = &question, .id = has_it ? &id : NULL});
+        ledger_receive(
+            watch->test->ledger, watch->facts.coin,
+            &(struct ledger_answer){.question = &question, .id = has_it ? &id : nullptr});
     }
 }
 
@@ -146,7 +147,7 @@ static enum block_loss judge(struct watch *watch, int at_s, struct ledger_sight 
     const struct now now = {.mono = {INT64_C(1000) * (START_S + at_s)},
                             .wall = {INT64_C(1000) * time_at(watch, at_s)}};
     ledger_find_losses(watch->test->ledger, watch->facts.coin, &sight, now);
-    return block_of(watch) == NULL ? LOSS_NONE : block_of(watch)->loss.verdict;
+    return block_of(watch) == nullptr ? LOSS_NONE : block_of(watch)->loss.verdict;
 }
 
 static enum block_loss before_answer(struct watch *watch, int at_s, int64_t tip, enum branch branch)
@@ -167,14 +168,14 @@ static enum block_loss by_lender(struct watch *watch, int at_s, int64_t tip, enu
 {
     struct block_template lent = template_on(watch, at_s, tip, branch);
     lent.lender.bytes[0] = 7;
-    ledger_set_tip(watch->test->ledger, watch->facts.coin, NULL);
+    ledger_set_tip(watch->test->ledger, watch->facts.coin, nullptr);
     return judge(watch, at_s, (struct ledger_sight){.block_template = &lent, .is_borrowing = true});
 }
 
 // With COIN_OWN, the headers are then the witness.
 static enum block_loss without_template(struct watch *watch, int at_s)
 {
-    ledger_set_tip(watch->test->ledger, watch->facts.coin, NULL);
+    ledger_set_tip(watch->test->ledger, watch->facts.coin, nullptr);
     return judge(watch, at_s, (struct ledger_sight){});
 }
 

@@ -46,7 +46,7 @@ UNIT_TEST(renewal_takes_payments_from_memory_and_then_from_the_chain, set_up, te
     test->pruned_below = 0;
     assert_int_equal(supply_all(test), 599);
     assert_int_equal(count_middle_payments(test), 2);
-    assert_int_equal(count_gaps(test, GAP_DAMAGED, NULL), 0);
+    assert_int_equal(count_gaps(test, GAP_DAMAGED, nullptr), 0);
 }
 
 UNIT_TEST(renewal_goes_back_more_than_a_week_also_if_the_scan_is_lost, set_up, tear_down)
@@ -62,7 +62,7 @@ UNIT_TEST(renewal_goes_back_more_than_a_week_also_if_the_scan_is_lost, set_up, t
     supply_all(test);
     assert_int_equal(count_middle_payments(test), 2);
     for (enum gap_cause cause = 0; cause < GAP_CAUSES_COUNT; cause++)
-        assert_int_equal(count_gaps(test, cause, NULL), 0);
+        assert_int_equal(count_gaps(test, cause, nullptr), 0);
 }
 
 UNIT_TEST(renewal_leaves_out_the_time_before_the_first_start, set_up, tear_down)
@@ -72,8 +72,8 @@ UNIT_TEST(renewal_leaves_out_the_time_before_the_first_start, set_up, tear_down)
     supply_all(test);
     assert_true(ledger_renew(test->ledger, test->clock_s));
     assert_in_range(supply_all(test), WEEK_BLOCKS, WEEK_BLOCKS + 200);
-    assert_int_equal(count_gaps(test, GAP_DAMAGED, NULL), 0);
-    assert_int_equal(count_gaps(test, GAP_JOINED_LATER, NULL), 1);
+    assert_int_equal(count_gaps(test, GAP_DAMAGED, nullptr), 0);
+    assert_int_equal(count_gaps(test, GAP_JOINED_LATER, nullptr), 1);
 }
 
 UNIT_TEST(mark_of_a_repair_stays_until_the_payments_in_memory_are_written, set_up, tear_down)
@@ -124,7 +124,7 @@ UNIT_TEST(repeated_renewals_leave_no_block_unread, set_up, tear_down)
     }
     assert_in_range(supply_all(test), 1000, 1100);
     assert_int_equal(count_middle_payments(test), 2);
-    assert_int_equal(count_gaps(test, GAP_DAMAGED, NULL), 0);
+    assert_int_equal(count_gaps(test, GAP_DAMAGED, nullptr), 0);
 }
 
 UNIT_TEST(renewal_includes_the_time_before_a_gap_of_another_cause, set_up, tear_down)

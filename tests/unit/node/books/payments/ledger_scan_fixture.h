@@ -137,9 +137,9 @@ static inline int64_t supply(struct test *test)
         return 0;
     const struct made_block made = block_at(test, height);
     const uint8_t *bytes =
-        height < test->pruned_below || height == test->damaged ? NULL : made.bytes;
+        height < test->pruned_below || height == test->damaged ? nullptr : made.bytes;
     test->requests++;
-    test->is_read[height] |= bytes != NULL;
+    test->is_read[height] |= bytes != nullptr;
     if (is_scan)
         ledger_scan_block(test->ledger, COIN_AUX, bytes, made.size);
     else if (is_unread)
@@ -164,7 +164,7 @@ static inline size_t count_gaps(const struct test *test, enum gap_cause cause, s
     size_t count = 0;
     ledger_gaps(test->ledger, COIN_AUX, test->clock_s, &gaps);
     for (size_t i = 0; i < gaps.count; i++) {
-        if (gaps.items[i].cause == cause && ++count > 0 && last != NULL)
+        if (gaps.items[i].cause == cause && ++count > 0 && last != nullptr)
             *last = gaps.items[i];
     }
     return count;

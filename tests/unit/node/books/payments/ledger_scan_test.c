@@ -11,8 +11,8 @@ static void assert_all_read(const struct test *test, int64_t low, int64_t high)
 {
     for (int64_t height = low; height <= high; height++)
         assert_true(test->is_read[height]);
-    assert_int_equal(count_gaps(test, GAP_NO_BLOCKS, NULL), 0);
-    assert_int_equal(count_gaps(test, GAP_NO_DAEMON, NULL), 0);
+    assert_int_equal(count_gaps(test, GAP_NO_BLOCKS, nullptr), 0);
+    assert_int_equal(count_gaps(test, GAP_NO_DAEMON, nullptr), 0);
 }
 
 UNIT_TEST(newest_blocks_come_first_and_restarts_lose_no_range, set_up, tear_down)
@@ -29,7 +29,7 @@ UNIT_TEST(newest_blocks_come_first_and_restarts_lose_no_range, set_up, tear_down
     }
     assert_gap(test, GAP_NO_DAEMON, 50, 1501);
     restart(test, 4050);
-    assert_int_equal(count_gaps(test, GAP_NO_DAEMON, NULL), 2);
+    assert_int_equal(count_gaps(test, GAP_NO_DAEMON, nullptr), 2);
     restart(test, 4050);
     assert_int_equal(supply_all(test), 2000 + 1450);
     assert_all_read(test, 1, 4050);
@@ -105,7 +105,7 @@ UNIT_TEST(first_start_with_a_tip_that_was_far_too_high_is_repeated, set_up, tear
     set_tip(test, 1000);
     supply_all(test);
     assert_all_read(test, 1, 1000);
-    assert_int_equal(count_gaps(test, GAP_JOINED_LATER, NULL), 0);
+    assert_int_equal(count_gaps(test, GAP_JOINED_LATER, nullptr), 0);
 }
 
 UNIT_TEST(orphan_of_a_tip_that_was_far_too_high_is_checked_again, set_up, tear_down)
@@ -265,7 +265,7 @@ UNIT_TEST(released_gap_of_a_first_start_closes_for_a_week, set_up, tear_down)
     supply_all(test);
     assert_all_read(test, BLOCKS - WEEK_BLOCKS, BLOCKS - 301);
     assert_false(test->is_read[4000]);
-    assert_int_equal(count_gaps(test, GAP_JOINED_LATER, NULL), 1);
+    assert_int_equal(count_gaps(test, GAP_JOINED_LATER, nullptr), 1);
 }
 
 // Earlier releases saved no transaction id.
@@ -400,7 +400,7 @@ UNIT_TEST(solo_payment_has_the_time_of_its_header_also_after_a_restart, set_up, 
     restart(test, 5);
     assert_int_equal(ledger_questions(test->ledger, COIN_AUX, &question, 1), 1);
     ledger_receive(test->ledger, COIN_AUX,
-                   &(struct ledger_answer){&question, &test->ids[5], NULL, NULL});
+                   &(struct ledger_answer){&question, &test->ids[5], nullptr, nullptr});
     assert_txids_from(test, 1);
 }
 
@@ -525,7 +525,7 @@ UNIT_TEST(range_ends_at_the_first_block_whatever_its_mark_and_needs_no_gap_there
     book_of(test)->unread.items[0] = (struct unread_range){
         .low = 1, .high = 1, .mark = 3, .is_first = true, .since_s = time_at(test, 1)};
     supply_all(test);
-    assert_int_equal(book_of(test)->unread.count + count_gaps(test, GAP_JOINED_LATER, NULL), 0);
+    assert_int_equal(book_of(test)->unread.count + count_gaps(test, GAP_JOINED_LATER, nullptr), 0);
 }
 
 UNIT_TEST(range_that_cannot_be_split_stays_whole, set_up, tear_down)
@@ -547,10 +547,10 @@ UNIT_TEST(end_and_cause_of_a_range_survive_a_restart, set_up, tear_down)
     supply(test);
     restart(test, 2000 - NEWEST_BLOCKS + 1);
     assert_gap(test, GAP_NO_DAEMON, 0, 2000 - NEWEST_BLOCKS + 1);
-    assert_true(ledger_unread_block(test->ledger, COIN_AUX, NULL, 0));
-    assert_false(ledger_unread_block(test->ledger, COIN_AUX, NULL, 0));
+    assert_true(ledger_unread_block(test->ledger, COIN_AUX, nullptr, 0));
+    assert_false(ledger_unread_block(test->ledger, COIN_AUX, nullptr, 0));
     restart(test, 2000);
-    assert_int_equal(count_gaps(test, GAP_NO_BLOCKS, NULL), 1);
+    assert_int_equal(count_gaps(test, GAP_NO_BLOCKS, nullptr), 1);
 }
 
 UNIT_TEST(late_read_leaves_an_unread_block_unread, set_up, tear_down)
@@ -580,7 +580,7 @@ UNIT_TEST(released_gap_is_read_to_three_hours_before_it_and_no_other_block, set_
                      10); // of a first start that had less than a week to read
     restart(test, BLOCKS);
     supply_all(test);
-    assert_int_equal(count_gaps(test, GAP_JOINED_LATER, NULL), 0);
+    assert_int_equal(count_gaps(test, GAP_JOINED_LATER, nullptr), 0);
 }
 
 UNIT_TEST(released_gap_without_an_end_closes_for_the_week_before_the_newest_header, set_up,
@@ -612,7 +612,7 @@ UNIT_TEST(skipped_beginning_is_a_gap_up_to_the_first_block_if_that_is_newer, set
         restart(test, 20);
         assert_gap(test, GAP_JOINED_LATER, until, until > 5 ? until : 5);
         assert_int_equal(supply(test), 11);
-        assert_int_equal(count_gaps(test, GAP_JOINED_LATER, NULL), until == 0);
+        assert_int_equal(count_gaps(test, GAP_JOINED_LATER, nullptr), until == 0);
         assert_int_equal(book_of(test)->scan.until_s, time_at(test, until == 0 ? 11 : 12));
     }
     assert_gap(test, GAP_JOINED_LATER, 0, 11);
@@ -631,7 +631,7 @@ UNIT_TEST(time_away_is_a_gap_from_the_start_if_it_exceeds_two_hours, set_up, tea
     for (int64_t minutes = 120; minutes <= 121; minutes++) {
         test->clock_s = time_at(test, 10 + minutes);
         restart(test, 12);
-        assert_int_equal(count_gaps(test, GAP_NO_DAEMON, NULL), minutes == 121);
+        assert_int_equal(count_gaps(test, GAP_NO_DAEMON, nullptr), minutes == 121);
     }
     assert_int_equal(ledger_read_gaps(test->node.store, COIN_AUX, 0, &gaps), FOUND_NO);
     late_read_after(&hanging, test->node.store, 0);
@@ -656,7 +656,7 @@ UNIT_TEST(txid_is_requested_from_a_daemon_that_has_the_height_until_it_refuses, 
     assert_int_equal(seek(test), 0);
     set_tip(test, 5);
     assert_int_equal(seek(test), 5);
-    ledger_set_tip(test->ledger, COIN_AUX, NULL);
+    ledger_set_tip(test->ledger, COIN_AUX, nullptr);
     assert_int_equal(seek(test), 0);
     set_tip(test, 5);
     const struct made_block other = block_at(test, 6); // as from a daemon on another branch
@@ -745,7 +745,7 @@ UNIT_TEST(blocks_that_a_release_has_scanned_are_searched_once_for_solo_blocks, s
     assert_int_equal(supply_all(test), 19);
     assert_int_equal(count_solo_payments(test), 2);
     restart(test, 50);
-    assert_int_equal(supply_all(test) + count_gaps(test, GAP_NO_SOLO, NULL), 0);
+    assert_int_equal(supply_all(test) + count_gaps(test, GAP_NO_SOLO, nullptr), 0);
 }
 
 UNIT_TEST(backlog_that_a_release_has_begun_is_finished, set_up, tear_down)
@@ -759,7 +759,7 @@ UNIT_TEST(backlog_that_a_release_has_begun_is_finished, set_up, tear_down)
     assert_in_range(supply_all(test), 300, 500);
     assert_all_read(test, 1, 300);
     restart(test, 1000);
-    assert_int_equal(supply_all(test) + count_gaps(test, GAP_NO_SOLO, NULL), 0);
+    assert_int_equal(supply_all(test) + count_gaps(test, GAP_NO_SOLO, nullptr), 0);
 }
 
 UNIT_TEST(solo_blocks_have_their_own_limit_and_keep_their_payments, set_up, tear_down)
@@ -796,7 +796,7 @@ UNIT_TEST(gap_of_a_block_that_a_release_has_left_out_is_read_again, set_up, tear
     restart(test, BLOCKS);
     assert_in_range(supply_all(test), 1, 500);
     assert_int_equal(count_middle_payments(test), 2);
-    assert_int_equal(count_gaps(test, GAP_NO_SHARES, NULL), 0);
+    assert_int_equal(count_gaps(test, GAP_NO_SHARES, nullptr), 0);
 }
 
 UNIT_TEST(new_tip_and_short_reorganisation_after_a_jump_cost_no_older_blocks, set_up, tear_down)

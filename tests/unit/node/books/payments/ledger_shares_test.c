@@ -59,7 +59,7 @@ enum found __wrap_header_chain_is_on_branch(const struct header_chain *chain,
 const struct header_node *__wrap_header_chain_find(const struct header_chain *chain,
                                                    const struct hash256 *id)
 {
-    return faults()->lacks_headers ? NULL : __real_header_chain_find(chain, id);
+    return faults()->lacks_headers ? nullptr : __real_header_chain_find(chain, id);
 }
 
 bool __wrap_sharechain_share(const struct sharechain *chain, const struct hash256 *id,
@@ -140,7 +140,7 @@ static struct mined mine_block(struct test *test, uint32_t aux_height, bool is_i
                                     .now = {test->link_s * INT64_C(1000)},
                                     .script = maker_script(1),
                                     .aux_script = maker_aux_script(1),
-                                    .aux_work = aux_height == 0 ? NULL : &work,
+                                    .aux_work = aux_height == 0 ? nullptr : &work,
                                     .want = MAKER_LINK};
     struct made_share made;
     assert_true(maker_share(chain, &spec, &made));
@@ -196,10 +196,10 @@ UNIT_TEST(only_a_block_of_the_best_headers_is_stored_and_it_is_read_once, set_up
     const struct mined beside = mine_block(test, 0, false), best = mine_block(test, 0, true);
     follow(test);
     reopen(test);
-    assert_true(find(test, &beside) == NULL && find(test, &best) != NULL);
+    assert_true(find(test, &beside) == nullptr && find(test, &best) != nullptr);
     uint64_t written = store_durable(test->node.store);
     follow(test);
-    assert_true(find(test, &beside) != NULL && hash_is_zero(&find(test, &best)->txid));
+    assert_true(find(test, &beside) != nullptr && hash_is_zero(&find(test, &best)->txid));
     assert_int_equal(store_durable(test->node.store), written);
 }
 
@@ -218,7 +218,7 @@ UNIT_TEST(without_a_daemon_the_headers_decide_a_race_but_pay_nothing, set_up, te
     assert_int_equal(ledger_header_evidence(test->ledger, find(test, &loser)), HEADERS_HAVE_OTHER);
     ledger_set_tip(test->ledger, COIN_OWN, &(struct chain_query_tip){.height = 0});
     assert_int_equal(ledger_header_evidence(test->ledger, find(test, &loser)), HEADERS_UNKNOWN);
-    ledger_set_tip(test->ledger, COIN_OWN, NULL);
+    ledger_set_tip(test->ledger, COIN_OWN, nullptr);
     find(test, &loser)->state = BLOCK_IN_CHAIN;
     assert_int_equal(ledger_header_evidence(test->ledger, find(test, &loser)), HEADERS_UNKNOWN);
     reopen(test);
@@ -309,9 +309,9 @@ UNIT_TEST(node_that_has_joined_later_leaves_its_oldest_blocks_to_the_scan, set_u
     while (ledger_follow(ledger)) {
     }
     struct ledger_list own = ledger_blocks(ledger, COIN_OWN), aux = ledger_blocks(ledger, COIN_AUX);
-    assert_true(own.items[0]->outputs == NULL && hash_is_zero(&own.items[0]->txid));
-    assert_true(own.items[0]->work_done < 0 && own.items[own.count - 1]->outputs != NULL);
-    assert_true(aux.count > 0 && aux.items[0]->outputs != NULL);
+    assert_true(own.items[0]->outputs == nullptr && hash_is_zero(&own.items[0]->txid));
+    assert_true(own.items[0]->work_done < 0 && own.items[own.count - 1]->outputs != nullptr);
+    assert_true(aux.count > 0 && aux.items[0]->outputs != nullptr);
     ledger_free(ledger);
     port_node_close(&joined);
 }
@@ -568,7 +568,7 @@ UNIT_TEST(turn_without_news_reads_no_block, set_up, tear_down)
     follow(test);
     ledger_review_disputes(test->ledger, COIN_OWN, false);
     struct ledger_block *block = blocks->items[0];
-    blocks->items[0] = NULL; // any pass over the blocks would crash
+    blocks->items[0] = nullptr; // any pass over the blocks would crash
     assert_false(ledger_follow(test->ledger));
     assert_int_equal(ledger_questions(test->ledger, COIN_OWN, &question, 1), 0);
     ledger_review_disputes(test->ledger, COIN_OWN, false);

@@ -34,7 +34,8 @@ UNIT_TEST(answer_about_an_earlier_tip_is_asked_again, set_up, tear_down)
     test->branch = 1;
     ledger_set_tip(test->ledger, COIN_AUX,
                    &(struct chain_query_tip){.id = id_at(test, 1000), .height = 1000});
-    ledger_receive(test->ledger, COIN_AUX, &(struct ledger_answer){&question, &id, NULL, NULL});
+    ledger_receive(test->ledger, COIN_AUX,
+                   &(struct ledger_answer){&question, &id, nullptr, nullptr});
     assert_int_equal(ledger_find(test->ledger, COIN_AUX, &id)->state, BLOCK_IN_CHAIN);
     answer_at(test, 1000);
     assert_int_equal(count_payments(test, COIN_AUX), 0);
@@ -60,8 +61,8 @@ UNIT_TEST(times_of_unread_blocks_are_gaps, set_up, tear_down)
     assert_int_equal(height, 50000 - NEWEST_BLOCKS + 1);
     scan(test, INT64_C(30) * DAY_S, &prev);
     scan(test, INT64_C(31) * DAY_S, &prev);
-    assert_true(ledger_scan_block(test->ledger, COIN_AUX, NULL, 0));
-    assert_false(ledger_scan_block(test->ledger, COIN_AUX, NULL, 0));
+    assert_true(ledger_scan_block(test->ledger, COIN_AUX, nullptr, 0));
+    assert_false(ledger_scan_block(test->ledger, COIN_AUX, nullptr, 0));
     reopen(test);
     ledger_gaps(test->ledger, COIN_AUX, now_s, &gaps);
     assert_gap(test, &gaps.items[1], GAP_NO_BLOCKS, 31, 40);
@@ -87,7 +88,8 @@ UNIT_TEST(answer_does_not_judge_a_block_that_came_after_the_question, set_up, te
     assert_int_equal(ledger_questions(test->ledger, COIN_AUX, &question, 1), 1);
     test->branch = 1;
     const struct ledger_block *later = add_three_outputs(test, 5);
-    ledger_receive(test->ledger, COIN_AUX, &(struct ledger_answer){&question, &id, NULL, NULL});
+    ledger_receive(test->ledger, COIN_AUX,
+                   &(struct ledger_answer){&question, &id, nullptr, nullptr});
     assert_int_equal(later->state, BLOCK_PENDING);
 }
 
@@ -146,9 +148,9 @@ UNIT_TEST(only_a_new_tip_or_a_new_daemon_brings_new_questions, set_up, tear_down
     add(test, 4, id_at(test, 4));
     assert_int_equal(answer_some(test, 5, 1) + answer_some(test, 5, 9), 2);
     assert_int_equal(answer_some(test, 5, 9), 0);
-    ledger_set_tip(test->ledger, COIN_AUX, NULL);
+    ledger_set_tip(test->ledger, COIN_AUX, nullptr);
     assert_int_equal(answer_some(test, 5, 1), 1);
-    ledger_set_tip(test->ledger, COIN_AUX, NULL);
+    ledger_set_tip(test->ledger, COIN_AUX, nullptr);
     assert_int_equal(ledger_questions(test->ledger, COIN_AUX, &question, 1), 0);
 }
 
@@ -311,7 +313,7 @@ UNIT_TEST(ledger_is_complete_up_to_scan_and_tip_once_the_shares_are_read, set_up
     answer_at(test, 49800);
     assert_int_equal(ledger_complete_height(test->ledger, COIN_AUX), 49800);
     answer_at(test, 50000);
-    ledger_set_tip(test->ledger, COIN_AUX, NULL);
+    ledger_set_tip(test->ledger, COIN_AUX, nullptr);
     assert_false(ledger_scan_height(test->ledger, COIN_AUX, &height) ||
                  ledger_unread_height(test->ledger, COIN_AUX, &height));
 }

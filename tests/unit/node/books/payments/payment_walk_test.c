@@ -46,7 +46,7 @@ struct totals {
     uint64_t sats;
 };
 
-// late: NULL, or the store's delays, whose rhythm changes so that a repeated read can succeed.
+// late: nullptr, or the store's delays, whose rhythm changes so that a repeated read can succeed.
 static struct totals walk_all(struct store *store, struct payment_walk walk,
                               struct hanging_store *late)
 {
@@ -55,9 +55,9 @@ static struct totals walk_all(struct store *store, struct payment_walk walk,
     for (bool is_done = false; !is_done; totals.pages++) {
         struct payment_page page;
         assert_true(totals.pages < 10000);
-        if (late != NULL)
+        if (late != nullptr)
             late->period = 2 + (unsigned)totals.pages % 7;
-        assert_true(payment_walk_resume(&walk, cursor[0] == '\0' ? NULL : cursor));
+        assert_true(payment_walk_resume(&walk, cursor[0] == '\0' ? nullptr : cursor));
         if (payment_walk_read(store, &walk, &page) != FOUND_LATER) {
             assert_true(page.payments.count <= PAYMENT_WALK_PAGE_MAX);
             for (size_t i = 0; i < page.payments.count; i++) {
@@ -113,9 +113,9 @@ UNIT_TEST(pages_have_each_payment_of_the_period_once_also_with_late_reads)
     store_end_start(store);
     for (size_t i = 0; i < 2 * sizeof(periods) / sizeof(periods[0]); i++) {
         struct payment_walk walk = walk_of(periods[i / 2][0], periods[i / 2][1]);
-        walk.filter = i % 2 == 0 ? NULL : every_seventh;
+        walk.filter = i % 2 == 0 ? nullptr : every_seventh;
         struct totals wanted = read_each(store, &walk, i % 2 == 0 ? 1 : 7);
-        struct totals at_once = walk_all(store, walk, NULL);
+        struct totals at_once = walk_all(store, walk, nullptr);
         hanging_store_delay(&hanging, store, 3);
         struct totals late = walk_all(store, walk, &hanging);
         hanging_store_respond(&hanging, store);
@@ -131,8 +131,8 @@ UNIT_TEST(pages_have_each_payment_of_the_period_once_also_with_late_reads)
 UNIT_TEST(payments_of_other_days_are_skipped)
 {
     struct store *store = new_store();
-    assert_in_range(walk_all(store, walk_of(-20, -10), NULL).pages, 1, 2);
-    assert_in_range(walk_all(store, walk_of(300, 400), NULL).pages, 1, 2);
+    assert_in_range(walk_all(store, walk_of(-20, -10), nullptr).pages, 1, 2);
+    assert_in_range(walk_all(store, walk_of(300, 400), nullptr).pages, 1, 2);
     store_close(store);
 }
 
@@ -145,14 +145,14 @@ UNIT_TEST(days_without_a_block_read_no_payment_once_all_blocks_are_listed)
     const struct ledger_block old = {
         .coin = COIN_AUX, .time = BEGIN_S - 100 * DAY_S, .outputs = &output, .outputs_count = 1};
     assert_true(payments_set(store, &old, true));
-    assert_int_equal(walk_all(store, walk_of(-100, -99), NULL).sats, 7);
+    assert_int_equal(walk_all(store, walk_of(-100, -99), nullptr).sats, 7);
     for (struct coinbase_search search = {};
          coinbases_search(store, COIN_AUX, &search) != FOUND_NO;)
         continue;
-    assert_int_equal(walk_all(store, walk_of(-100, -99), NULL).sats, 7);
+    assert_int_equal(walk_all(store, walk_of(-100, -99), nullptr).sats, 7);
     store_end_start(store);
     hanging_store_delay(&hanging, store, 1000);
-    assert_int_equal(walk_all(store, walk_of(-50, -40), NULL).count, 0);
+    assert_int_equal(walk_all(store, walk_of(-50, -40), nullptr).count, 0);
     assert_in_range(hanging.reads, 1, 3);
     hanging_store_respond(&hanging, store);
     store_close(store);
@@ -183,7 +183,7 @@ static void pay_one(struct store *store, struct script script, uint32_t height, 
 UNIT_TEST(txid_of_a_block_is_read_once_for_all_pages)
 {
     struct store *store = store_memory_new();
-    struct known_txid *txids = NULL;
+    struct known_txid *txids = nullptr;
     struct hanging_store hanging;
     for (uint32_t height = 1; height <= 250; height++) {
         for (uint32_t address = 0; address < (height % 10 == 0 ? 200 : 1); address++)
@@ -193,11 +193,11 @@ UNIT_TEST(txid_of_a_block_is_read_once_for_all_pages)
     hanging_store_delay(&hanging, store, 100000);
     hanging.reads = 1;
     struct payment_walk walk = {.coin = COIN_AUX, .end_s = INT64_MAX};
-    assert_int_equal(walk_all(store, walk, NULL).count, 25 * 200 + 225);
+    assert_int_equal(walk_all(store, walk, nullptr).count, 25 * 200 + 225);
     const size_t without = hanging.reads;
     hanging.reads = 1;
     walk.txids = &txids;
-    assert_int_equal(walk_all(store, walk, NULL).count, 25 * 200 + 225);
+    assert_int_equal(walk_all(store, walk, nullptr).count, 25 * 200 + 225);
     assert_true(hanging.reads <= without - 8 * 25);
     assert_null(txids);
     hanging_store_respond(&hanging, store);
@@ -213,7 +213,7 @@ UNIT_TEST(period_has_its_first_second_and_not_its_end)
     pay_one(store, maker_script(1), 2, BEGIN_S);
     pay_one(store, maker_script(2), 3, BEGIN_S + DAY_S - 1);
     pay_one(store, maker_script(2), 4, BEGIN_S + DAY_S);
-    assert_true(payment_walk_resume(&walk, NULL));
+    assert_true(payment_walk_resume(&walk, nullptr));
     assert_int_equal(payment_walk_read(store, &walk, &page), FOUND_YES);
     assert_true(walk.is_done && page.payments.count == 2 && page.runs_count == 2);
     payment_page_clear(&page);
@@ -242,7 +242,7 @@ UNIT_TEST(damaged_records_and_scripts_without_an_address_are_passed)
     put_raw(store, key, 40u + script.size, 12);
     pay_one(store, script, 1, 1);
     const struct payment_walk all = {.coin = COIN_AUX, .end_s = INT64_MAX};
-    assert_int_equal(walk_all(store, all, NULL).count, 1);
+    assert_int_equal(walk_all(store, all, nullptr).count, 1);
     store_close(store);
 }
 
@@ -263,13 +263,13 @@ UNIT_TEST(page_ends_after_200_seeks_or_4000_records)
         pay_one(store, maker_script(i), 1, BEGIN_S);
     walk.filter = none_of_them;
     walk.context = &calls;
-    assert_true(payment_walk_resume(&walk, NULL));
+    assert_true(payment_walk_resume(&walk, nullptr));
     assert_int_equal(payment_walk_read(store, &walk, &page), FOUND_NO);
     assert_true(calls == 200 && !walk.is_done);
     for (uint32_t height = 1; height <= 4000; height++)
         pay_one(store, maker_script(0), height, BEGIN_S - 1);
-    walk.filter = NULL;
-    assert_true(payment_walk_resume(&walk, NULL));
+    walk.filter = nullptr;
+    assert_true(payment_walk_resume(&walk, nullptr));
     hanging_store_delay(&hanging, store, 1000);
     hanging.reads = 1;
     assert_int_equal(payment_walk_read(store, &walk, &page), FOUND_NO);
@@ -288,7 +288,7 @@ static size_t count_beside(size_t wrong, int64_t offset_s)
     for (uint32_t i = 0; i < wrong; i++)
         pay_one(store, maker_script(1), 10 + i, (uint32_t)(BEGIN_S + offset_s));
     pay_one(store, maker_script(2), offset_s < 0 ? 9 : 20, BEGIN_S);
-    size_t count = walk_all(store, walk_of(0, 1), NULL).count;
+    size_t count = walk_all(store, walk_of(0, 1), nullptr).count;
     store_close(store);
     return count;
 }
@@ -308,10 +308,10 @@ UNIT_TEST(block_whose_time_is_near_the_period_may_have_payments_in_it)
     for (int day = -1; day <= 1; day += 2) {
         coinbases_put(store, &(struct block_coinbase){
                                  COIN_AUX, 1, {{1}}, {{1}}, (uint32_t)(BEGIN_S + day * DAY_S)});
-        assert_int_equal(walk_all(store, walk_of(0, 1), NULL).count, 1);
+        assert_int_equal(walk_all(store, walk_of(0, 1), nullptr).count, 1);
     }
     const struct payment_walk all = {.coin = COIN_AUX, .since_s = INT64_MIN, .end_s = INT64_MAX};
-    assert_int_equal(walk_all(store, all, NULL).count, 1);
+    assert_int_equal(walk_all(store, all, nullptr).count, 1);
     store_close(store);
 }
 
@@ -335,7 +335,7 @@ UNIT_TEST(late_read_ends_the_page_and_a_later_page_does_not_check_the_period)
     struct payment_page page;
     struct hanging_store hanging;
     pay_one(store, maker_script(1), 1, BEGIN_S - 1);
-    assert_true(payment_walk_resume(&walk, NULL));
+    assert_true(payment_walk_resume(&walk, nullptr));
     late_read_after(&hanging, store, 2);
     assert_int_equal(payment_walk_read(store, &walk, &page), FOUND_NO);
     hanging_store_respond(&hanging, store);
@@ -364,10 +364,10 @@ UNIT_TEST(late_answer_of_the_filter_ends_the_page_and_skips_no_address)
     struct script asked = {.size = 0};
     pay(store, 1, BEGIN_S);
     struct payment_walk walk = {.coin = COIN_AUX, .end_s = INT64_MAX};
-    struct totals all = walk_all(store, walk, NULL);
+    struct totals all = walk_all(store, walk, nullptr);
     walk.filter = filter_late;
     walk.context = &asked;
-    struct totals late = walk_all(store, walk, NULL);
+    struct totals late = walk_all(store, walk, nullptr);
     assert_true(all.count > 0 && late.count == all.count && late.sats == all.sats);
     assert_true(late.pages >= all.count);
     store_close(store);

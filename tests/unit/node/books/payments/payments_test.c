@@ -29,7 +29,7 @@ static bool set(struct store *store, size_t count, uint32_t time, bool is_in_cha
     const struct ledger_block block = {.coin = COIN_AUX,
                                        .height = 5,
                                        .time = time,
-                                       .outputs = count == 0 ? NULL : outputs,
+                                       .outputs = count == 0 ? nullptr : outputs,
                                        .outputs_count = count};
     return payments_set(store, &block, is_in_chain);
 }
@@ -123,12 +123,12 @@ UNIT_TEST(payees_come_in_pages_without_the_scripts_that_have_no_address, set_up,
     struct hanging_store hanging;
     const struct ledger_block block = {.coin = COIN_AUX, .outputs = &output, .outputs_count = 1};
     assert_true(payments_set(store, &block, true));
-    assert_int_equal(payments_read_payees(store, COIN_AUX, NULL, &page), FOUND_NO);
+    assert_int_equal(payments_read_payees(store, COIN_AUX, nullptr, &page), FOUND_NO);
     set(store, PAYMENTS_SCRIPTS_MAX + 1, 77, true);
     late_read_after(&hanging, store, 3);
-    assert_int_equal(payments_read_payees(store, COIN_AUX, NULL, &page), FOUND_LATER);
+    assert_int_equal(payments_read_payees(store, COIN_AUX, nullptr, &page), FOUND_LATER);
     hanging_store_respond(&hanging, store);
-    assert_int_equal(payments_read_payees(store, COIN_AUX, NULL, &page), FOUND_YES);
+    assert_int_equal(payments_read_payees(store, COIN_AUX, nullptr, &page), FOUND_YES);
     assert_true(page.count == PAYMENTS_SCRIPTS_MAX && page.has_more);
     const struct script last = page.items[page.count - 1];
     assert_int_equal(payments_read_payees(store, COIN_AUX, &last, &page), FOUND_YES);
@@ -154,7 +154,7 @@ UNIT_TEST(damaged_key_ends_the_list_of_payees, set_up, tear_down)
         name.size = kind == 2 ? 10 : name.size;
         set(store, 1, 77, true);
         record_put(store, RECORD_PAYMENT, name, RECORD_NO_KEY);
-        assert_int_equal(payments_read_payees(store, COIN_AUX, NULL, &page), FOUND_YES);
+        assert_int_equal(payments_read_payees(store, COIN_AUX, nullptr, &page), FOUND_YES);
         assert_int_equal(page.count, 1);
         store_close(store);
     }
@@ -163,7 +163,7 @@ UNIT_TEST(damaged_key_ends_the_list_of_payees, set_up, tear_down)
 UNIT_TEST(miner_without_an_auxiliary_address_has_no_pair, set_up, tear_down)
 {
     payments_add_pair(*state, &(struct payee){.payout = maker_script(1)});
-    payments_add_pair(NULL, &(struct payee){maker_script(1), maker_aux_script(1)});
+    payments_add_pair(nullptr, &(struct payee){maker_script(1), maker_aux_script(1)});
     assert_int_equal(record_any(*state, RECORD_PAIR, RECORD_NO_KEY), FOUND_NO);
 }
 

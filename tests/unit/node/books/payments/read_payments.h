@@ -14,7 +14,7 @@ static inline enum found payments_read(struct store *store, enum coin coin,
     struct payment_walk walk = {.coin = coin, .end_s = INT64_MAX};
     enum found found = FOUND_NO;
     *list = (struct payment_list){};
-    payment_walk_resume_script(&walk, &wanted, NULL);
+    payment_walk_resume_script(&walk, &wanted, nullptr);
     while (!walk.is_done && found != FOUND_LATER) {
         struct payment_page page;
         found = payment_walk_read(store, &walk, &page);

@@ -37,7 +37,7 @@ static void follow(struct ledger *ledger)
 static bool is_recorded(const struct ledger *ledger, const struct hash256 *id)
 {
     const struct ledger_block *block = ledger_find(ledger, COIN_OWN, id);
-    return block != NULL && ledger_is_pool_block(block) && block->outputs_count > 0;
+    return block != nullptr && ledger_is_pool_block(block) && block->outputs_count > 0;
 }
 
 TWO_VERSIONS_TEST(blocks_of_both_chains_are_known_after_a_replacement, 1, 3)
@@ -92,10 +92,10 @@ static uint64_t follow_aux(struct aux_book *book, size_t *steps)
     size_t cursor = 0;
     *steps = 0;
     do {
-        aux_book_follow(book, NULL);
+        aux_book_follow(book, nullptr);
         ++*steps;
     } while (aux_book_has_more(book));
-    for (const struct aux_pair *pair; (pair = aux_book_next(book, &cursor)) != NULL;)
+    for (const struct aux_pair *pair; (pair = aux_book_next(book, &cursor)) != nullptr;)
         shares += pair->shares;
     return shares;
 }
@@ -116,8 +116,8 @@ UNIT_TEST(auxiliary_addresses_are_those_of_the_new_chain)
     assert_true(sharechain_prune(large.chain, SIZE_MAX) > 0); // no common link remains
     port_node_give_headers(&small, &large);
     grow(&small, 5, 0, &clock_s);
-    struct aux_book *theirs = aux_book_new(&large.env, large.chain, NULL);
-    struct aux_book *ours = aux_book_new(&small.env, small.chain, NULL);
+    struct aux_book *theirs = aux_book_new(&large.env, large.chain, nullptr);
+    struct aux_book *ours = aux_book_new(&small.env, small.chain, nullptr);
     uint64_t expected = follow_aux(theirs, &steps);
     assert_int_equal(follow_aux(ours, &steps), 5);
     aux_book_follow(

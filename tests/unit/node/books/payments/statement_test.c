@@ -30,7 +30,7 @@ UNIT_TEST(groups_are_sorted_by_their_own_names_and_one_worker_is_cut_too)
 {
     struct statement_row rows[] = {{.name = "ana-1"}, {.name = "ana2-1"}, {.name = "ana_2"}};
     struct statement_row one = {.name = "ana-1-2"};
-    assert_int_equal(statement_group(NULL, 0), 0);
+    assert_int_equal(statement_group(nullptr, 0), 0);
     assert_int_equal(statement_group(rows, 3), 2);
     assert_int_equal(statement_group(&one, 1), 1);
     assert_string_equal(one.name, "ana");

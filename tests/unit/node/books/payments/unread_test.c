@@ -24,7 +24,7 @@ static bool add(struct unread *unread, struct unread_range range)
 static int64_t next(struct unread *unread, int64_t tip)
 {
     int64_t height;
-    return unread_next(unread, tip, &height) == NULL ? 0 : height;
+    return unread_next(unread, tip, &height) == nullptr ? 0 : height;
 }
 
 UNIT_TEST(touching_ranges_join_and_only_a_new_cause_begins_a_gap)

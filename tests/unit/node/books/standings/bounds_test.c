@@ -89,10 +89,10 @@ UNIT_TEST(addresses_and_teams_stay_bounded_and_the_largest_stay)
     // The newest were the largest: the last 4096 are all there, the first one is not.
     for (uint32_t miner = miners - STANDINGS_ADDRESSES_MAX; miner < miners; miner++) {
         struct script script = maker_script(miner);
-        assert_non_null(state_find(&test.state, STANDINGS_ADDRESSES, &script, NULL));
+        assert_non_null(state_find(&test.state, STANDINGS_ADDRESSES, &script, nullptr));
     }
     struct script smallest = maker_script(0);
-    assert_null(state_find(&test.state, STANDINGS_ADDRESSES, &smallest, NULL));
+    assert_null(state_find(&test.state, STANDINGS_ADDRESSES, &smallest, nullptr));
     test_close(&test);
 }
 
@@ -105,10 +105,11 @@ UNIT_TEST(who_was_forgotten_begins_anew)
          first += PER_LINK)
         count_link(&test, first);
     struct script smallest = maker_script(0);
-    assert_null(state_find(&test.state, STANDINGS_ADDRESSES, &smallest, NULL));
+    assert_null(state_find(&test.state, STANDINGS_ADDRESSES, &smallest, nullptr));
     assert_true(test.state.counts[STANDINGS_ADDRESSES] < STANDINGS_ADDRESSES_MAX + 3 * PER_LINK);
     count_link(&test, 0);
-    const struct standings_row *row = state_find(&test.state, STANDINGS_ADDRESSES, &smallest, NULL);
+    const struct standings_row *row =
+        state_find(&test.state, STANDINGS_ADDRESSES, &smallest, nullptr);
     assert_non_null(row);
     assert_int_equal(row->all.shares, 1);
     assert_int_equal(row->first_at, FIRST_TIME + 30 * test.height);

@@ -23,7 +23,7 @@ static void read_team(const uint8_t tag[16], char team[12])
     if (tag[4] != 0x7e || tag[5] == 0)
         return;
     size_t size = 0;
-    while (size < 11 && tag[5 + size] != 0 && strchr(allowed, (char)tag[5 + size]) != NULL)
+    while (size < 11 && tag[5 + size] != 0 && strchr(allowed, (char)tag[5 + size]) != nullptr)
         size++;
     for (size_t i = size; i < 11; i++) {
         if (tag[5 + i] != 0)
@@ -72,7 +72,7 @@ static void read_link(struct naive *naive, const struct sharechain *chain,
         struct hash256 id = body_id_at(&body, i);
         struct naive_credit *credit = read_share(naive, chain, &id, link);
         struct u256 fee =
-            u256_multiply_u64(&credit->work, sharechain_pool(chain)->inclusion_fee_bp, NULL);
+            u256_multiply_u64(&credit->work, sharechain_pool(chain)->inclusion_fee_bp, nullptr);
         fee = u256_divide_u64(&fee, 10000);
         credit->work = u256_subtract(&credit->work, &fee);
         fees.work = u256_add(&fees.work, &fee);
@@ -100,7 +100,7 @@ void naive_read(struct naive *naive, const struct sharechain *chain, uint32_t si
 void naive_clear(struct naive *naive)
 {
     free(naive->credits);
-    naive->credits = NULL;
+    naive->credits = nullptr;
 }
 
 static bool is_of(const struct naive_credit *credit, const struct standings_entry *entry)
@@ -297,7 +297,7 @@ struct milestone *naive_milestones(const struct naive *naive, size_t *count)
 {
     struct milestone *list = calloc(5 * naive->count + 1, sizeof(*list));
     assert_non_null(list);
-    const struct hash256 *best = NULL;
+    const struct hash256 *best = nullptr;
     uint64_t bests = 0;
     *count = 0;
     for (size_t i = 0; i < naive->count; i++) {
@@ -311,7 +311,7 @@ struct milestone *naive_milestones(const struct naive *naive, size_t *count)
             note(list, count, MILESTONE_GRAINS, now.shares, credit);
         if (credit->is_block)
             note(list, count, MILESTONE_BLOCK, now.blocks, credit);
-        if (best == NULL || has_lower_id(&credit->id, best)) {
+        if (best == nullptr || has_lower_id(&credit->id, best)) {
             note(list, count, MILESTONE_BEST_SHARE, bests++, credit);
             best = &credit->id;
         }

@@ -32,12 +32,12 @@ static void follow(struct standings *standings)
     }
 }
 
-// Piece 1 of a slot; NULL removes it.
+// Piece 1 of a slot; nullptr removes it.
 static void spoil_slot(const struct follower *follower, uint8_t slot, const char *text)
 {
     char key[] = "standings/?\0\0\0\1";
     key[10] = (char)slot;
-    if (text == NULL)
+    if (text == nullptr)
         store_remove(follower->port.store, STORE_META, key, 15);
     else
         store_put(follower->port.store, STORE_META, key, 15, text, strlen(text));
@@ -268,7 +268,7 @@ UNIT_TEST(restart_comes_to_the_same_state)
     }
     // As well where no state was kept, or none that can be read.
     spoil_slot(&pair.b, 0, "\1junk");
-    spoil_slot(&pair.b, 1, NULL);
+    spoil_slot(&pair.b, 1, nullptr);
     follower_restart(&pair.b);
     assert_as_of_chain(&pair.b, &pair.b);
     pair_close(&pair);
@@ -327,8 +327,8 @@ UNIT_TEST(state_of_an_earlier_release_is_read_and_then_replaced)
     }
     store_put(pair.b.port.store, STORE_META, "standings3", 10, bytes.data, bytes.size);
     store_put(pair.b.port.store, STORE_META, "standings2", 10, bytes.data, bytes.size - 1);
-    spoil_slot(&pair.b, 0, NULL);
-    spoil_slot(&pair.b, 1, NULL);
+    spoil_slot(&pair.b, 0, nullptr);
+    spoil_slot(&pair.b, 1, nullptr);
     follower_restart(&pair.b);
     assert_int_equal(since_height(&pair.b), 1);
     assert_as_of_chain(&pair.b, &pair.a);
@@ -382,7 +382,7 @@ UNIT_TEST(long_chain_is_counted_in_steps_and_saved_once_in_small_records)
     assert_as_of_chain(&pair.a, &pair.a);
     assert_int_equal(store_durable(store), 0); // nothing while the node catches up
     follow(pair.a.standings);
-    raw_each(store, STORE_META, NULL, 0, note_largest, &largest);
+    raw_each(store, STORE_META, nullptr, 0, note_largest, &largest);
     assert_int_equal(largest, 4000);
     uint64_t puts = store_durable(store);
     grow(&pair, &pair.a, 100, SPACING);
@@ -483,8 +483,8 @@ UNIT_TEST(standings_without_kept_states_say_from_where_they_are_known)
     while (sharechain_prune(pruner->port.chain, 16) > 0) {
     }
     assert_true(sharechain_root_height(pruner->port.chain) > 60);
-    spoil_slot(pruner, 0, NULL);
-    spoil_slot(pruner, 1, NULL);
+    spoil_slot(pruner, 0, nullptr);
+    spoil_slot(pruner, 1, nullptr);
     follower_restart(pruner);
     struct standings_view view = standings_view(pruner->standings);
     assert_int_equal(view.since, sharechain_whole_from(pruner->port.chain) + 1);

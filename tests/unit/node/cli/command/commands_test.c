@@ -186,7 +186,7 @@ UNIT_TEST(wrong_words_of_an_operator_are_named)
     assert_fails(&what, EXIT_FAILED, "/nowhere/at");
 }
 
-// password: NULL if the line is not valid text.
+// password: nullptr if the line is not valid text.
 static void assert_password(const char *bytes, size_t size, const char *password)
 {
     int ends[2], old = dup(STDIN_FILENO);
@@ -197,10 +197,10 @@ static void assert_password(const char *bytes, size_t size, const char *password
     dup2(ends[0], STDIN_FILENO);
     close(ends[0]);
     struct error wrong;
-    assert_int_equal(password_prompt_read("", out, &wrong), password != NULL);
+    assert_int_equal(password_prompt_read("", out, &wrong), password != nullptr);
     dup2(old, STDIN_FILENO);
     close(old);
-    if (password != NULL)
+    if (password != nullptr)
         assert_string_equal(out, password);
     else
         assert_int_equal(wrong.code, ERROR_NOT_UTF8);
@@ -214,8 +214,8 @@ UNIT_TEST(password_from_any_shell_is_the_same)
     assert_password("\ufeff se\"", 7, " se\"");
     assert_password(wide, sizeof(wide), " se\"");
     assert_password("\xfe\xff\0s\0\r\0\n", 8, "s");
-    assert_password(wide + 2, sizeof(wide) - 2, NULL);
-    assert_password("s\xe9\n", 3, NULL);
+    assert_password(wide + 2, sizeof(wide) - 2, nullptr);
+    assert_password("s\xe9\n", 3, nullptr);
 }
 
 UNIT_TEST(pasted_words_are_taken_as_meant)
@@ -233,11 +233,11 @@ UNIT_TEST(every_command_is_in_the_help_the_manual_and_the_completions)
 {
     static const struct {
         const char *name;
-        const char *argument; // NULL: none
+        const char *argument; // nullptr: none
         const char *form;     // how a command name appears in the output
     } texts[] = {
         {"help", "--all", "\n  %s "},
-        {"man", NULL, "\\fBshoal %s\\fR"},
+        {"man", nullptr, "\\fBshoal %s\\fR"},
         {"completion", "bash", "    '%s ')"},
         {"completion", "zsh", "        '%s:"},
         {"completion", "fish", "__fish_use_subcommand -a %s -d"},
@@ -247,14 +247,14 @@ UNIT_TEST(every_command_is_in_the_help_the_manual_and_the_completions)
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
         struct run what = {texts[i].name, ARGV(texts[i].argument)};
         assert_int_equal(run(&what, said), EXIT_OK);
-        for (const struct command *command = command_table; command->name != NULL; command++) {
+        for (const struct command *command = command_table; command->name != nullptr; command++) {
             char part[128], name[64];
             bool is_roff = strcmp(texts[i].name, "man") == 0;
             write_name(command->name, is_roff, name);
             const char *place = strchr(texts[i].form, '%');
             snprintf(part, sizeof(part), "%.*s%s%s", (int)(place - texts[i].form), texts[i].form,
                      name, place + 2);
-            if (strstr(said->out, part) == NULL)
+            if (strstr(said->out, part) == nullptr)
                 fail_msg("\"%s\" is not in what \"shoal %s\" prints", part, texts[i].name);
         }
     }
@@ -264,10 +264,10 @@ UNIT_TEST(every_command_is_in_the_help_the_manual_and_the_completions)
 UNIT_TEST(first_help_fits_a_terminal_and_leads_to_the_rest)
 {
     struct said said;
-    struct run what = {"help", ARGV(NULL)};
+    struct run what = {"help", ARGV(nullptr)};
     assert_int_equal(run(&what, &said), EXIT_OK);
     size_t lines = 0;
-    for (const char *at = said.out; (at = strchr(at, '\n')) != NULL; at++)
+    for (const char *at = said.out; (at = strchr(at, '\n')) != nullptr; at++)
         lines++;
     assert_in_range(lines, 12, 23);
     assert_non_null(strstr(said.out, "\n  status "));
@@ -291,7 +291,7 @@ UNIT_TEST(every_flag_is_shown_with_hyphens)
     struct run what = {"help", ARGV("pool")};
     assert_int_equal(run(&what, &said), EXIT_OK);
     assert_non_null(strstr(said.out, "\n  --link-spacing VALUE\n"));
-    for (const char *flag = said.out; (flag = strstr(flag, "--")) != NULL; flag += 2)
+    for (const char *flag = said.out; (flag = strstr(flag, "--")) != nullptr; flag += 2)
         assert_null(memchr(flag, '_', strcspn(flag, " \n")));
     what = (struct run){"completion", ARGV("bash")};
     assert_int_equal(run(&what, &said), EXIT_OK);
@@ -326,7 +326,7 @@ UNIT_TEST(split_fallback_and_tor_are_topics_and_hints)
 UNIT_TEST(version_names_copyright_and_licence)
 {
     struct said said;
-    struct run what = {"version", ARGV(NULL)};
+    struct run what = {"version", ARGV(nullptr)};
     assert_int_equal(run(&what, &said), EXIT_OK);
     assert_string_equal(said.out, "shoal " SHOAL_VERSION "\n"
                                   "Commit: unknown\n"
@@ -381,7 +381,7 @@ UNIT_TEST(command_that_is_none_is_told_from_one_that_may_be_meant)
     assert_fails(&what, EXIT_MISUSED, "-rpcpassword is a setting of the full node");
     what = (struct run){"man", ARGV("shoal.txt")};
     assert_fails(&what, EXIT_MISUSED, "\"shoal.txt\" must be one of shoal|shoal.conf");
-    what = (struct run){"completion", ARGV(NULL)};
+    what = (struct run){"completion", ARGV(nullptr)};
     assert_fails(&what, EXIT_MISUSED, "bash|zsh|fish is missing");
     what = (struct run){"status", ARGV("--json=1")};
     assert_fails(&what, EXIT_MISUSED, "--json takes no value");

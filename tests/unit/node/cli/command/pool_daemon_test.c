@@ -33,7 +33,7 @@ static void *run(void *context)
 {
     struct daemon_thread *thread = context;
     net_loop_run(thread->loop);
-    return NULL;
+    return nullptr;
 }
 
 static void start(struct daemon_thread *thread, const struct fake_daemon_settings *settings,
@@ -44,7 +44,7 @@ static void start(struct daemon_thread *thread, const struct fake_daemon_setting
     thread->daemon = fake_daemon_new(thread->loop, 0);
     *fake_daemon_settings(thread->daemon) = *settings;
     fake_daemon_mine(thread->daemon, blocks, 1);
-    assert_int_equal(pthread_create(&thread->thread, NULL, run, thread), 0);
+    assert_int_equal(pthread_create(&thread->thread, nullptr, run, thread), 0);
 }
 
 static void clear(struct daemon_thread *thread)
@@ -62,7 +62,7 @@ static bool ask_on(const struct chain_params *chain, struct daemon_thread *threa
     *pool = (struct pool){.chain = chain};
     bool is_found = pool_daemon_anchor(&(struct pool_daemon){.url = url}, pool, error);
     net_wake_send(thread->end);
-    pthread_join(thread->thread, NULL);
+    pthread_join(thread->thread, nullptr);
     return is_found;
 }
 
@@ -97,7 +97,7 @@ static int upgrade(const char *old_path, const char *new_path)
     const char *const argv[] = {"upgrade", old_path, new_path, "--daemon", url};
     int status = command_line_run(command_table, command_find(command_table, "pool"), 5, argv);
     net_wake_send(thread.end);
-    pthread_join(thread.thread, NULL);
+    pthread_join(thread.thread, nullptr);
     clear(&thread);
     return status;
 }
@@ -133,7 +133,8 @@ static void assert_successor_of(uint8_t version)
         pool_get(&successor, key.name, after, sizeof(after));
         bool is_new = strcmp(key.name, "version") == 0 || strcmp(key.name, "genesis_time") == 0 ||
                       strcmp(key.name, "anchor_height") == 0 ||
-                      strcmp(key.name, "anchor_header") == 0 || strstr(key.name, "grains") != NULL;
+                      strcmp(key.name, "anchor_header") == 0 ||
+                      strstr(key.name, "grains") != nullptr;
         if ((strcmp(before, after) != 0) != is_new)
             fail_msg("%s: %s, before %s", key.name, after, before);
     }
@@ -151,18 +152,18 @@ static void assert_successor_of(uint8_t version)
 static struct trial_daemon try_daemon(const struct fake_daemon_settings *settings, const char *name)
 {
     struct daemon_thread thread;
-    struct trial_daemon found = {.chain = NULL};
+    struct trial_daemon found = {.chain = nullptr};
     struct pool pool;
     const struct pool_daemon daemon = {.url = found.url};
     start(&thread, settings, 1);
     snprintf(found.url, sizeof(found.url), "http://127.0.0.1:%u", fake_daemon_port(thread.daemon));
-    bool is_good = name != NULL && pool_built_in_find(name, &pool)
+    bool is_good = name != nullptr && pool_built_in_find(name, &pool)
                        ? trial_daemon_check_pool(&daemon, &pool, &found)
                        : trial_daemon_detect(&daemon, &found);
     net_wake_send(thread.end);
-    assert_int_equal(pthread_join(thread.thread, NULL), 0);
+    assert_int_equal(pthread_join(thread.thread, nullptr), 0);
     clear(&thread);
-    assert_int_equal(is_good, found.chain != NULL);
+    assert_int_equal(is_good, found.chain != nullptr);
     return found;
 }
 
@@ -172,7 +173,7 @@ UNIT_TEST(first_block_names_the_coin_of_a_syncing_daemon_on_any_port)
         .chain = "main",
         .says_syncing = true,
         .first_block = "12a765e31ffd4059bada1e25190f6e98c99d9714d334efa41a195a7e7e04bfe2"};
-    assert_string_equal(try_daemon(&settings, NULL).chain->name, "litecoin");
+    assert_string_equal(try_daemon(&settings, nullptr).chain->name, "litecoin");
 }
 
 #define CASH_NODE "{\"result\":{\"subversion\":\"/Bitcoin Cash Node:29.0.0(EB32.0)/\"}}"
@@ -195,23 +196,23 @@ static struct fake_daemon_settings on_main(int64_t height, const char *id)
 UNIT_TEST(fork_block_names_the_coin_and_the_program_only_before_it)
 {
     struct fake_daemon_settings settings = on_main(500000, OTHER_ID);
-    assert_string_equal(try_daemon(&settings, NULL).chain->name, "bitcoin");
+    assert_string_equal(try_daemon(&settings, nullptr).chain->name, "bitcoin");
     settings = on_main(500000, CASH_FORK);
-    settings.recorded_method = NULL;
-    assert_string_equal(try_daemon(&settings, NULL).chain->name, "bitcoincash");
+    settings.recorded_method = nullptr;
+    assert_string_equal(try_daemon(&settings, nullptr).chain->name, "bitcoincash");
     settings = on_main(600000, CASH_FORK);
-    struct trial_daemon found = try_daemon(&settings, NULL);
+    struct trial_daemon found = try_daemon(&settings, nullptr);
     assert_null(found.chain);
     assert_non_null(strstr(found.error.text, "is a full node of Bitcoin SV"));
 
     settings = on_main(400000, OTHER_ID);
-    found = try_daemon(&settings, NULL);
+    found = try_daemon(&settings, nullptr);
     assert_string_equal(found.chain->name, "bitcoincash");
     assert_true(found.state.is_syncing);
     found = try_daemon(&settings, "bitcoin");
-    assert_true(found.chain != NULL && found.state.is_syncing);
+    assert_true(found.chain != nullptr && found.state.is_syncing);
     settings.recorded_status = 403;
-    assert_string_equal(try_daemon(&settings, NULL).chain->name, "bitcoin");
+    assert_string_equal(try_daemon(&settings, nullptr).chain->name, "bitcoin");
 }
 
 // The hashes for a block, as the setup shows them for a syncing daemon of Bitcoin Cash whose median
@@ -235,15 +236,15 @@ static double block_work_shown(int64_t height, uint32_t fast_time)
     trial_daemon_check(&(struct pool_daemon){.url = url}, &chain, &found);
     found.chain = &chain; // the check of the coin accepts no copy of its row
     net_wake_send(thread.end);
-    pthread_join(thread.thread, NULL);
+    pthread_join(thread.thread, nullptr);
     clear(&thread);
 
     struct buffer out = buffer_init_fixed(text, sizeof(text) - 1);
     struct json_writer writer = json_writer_init(&out);
-    setup_survey_write_daemon(&writer, NULL, &found);
+    setup_survey_write_daemon(&writer, nullptr, &found);
     const char *member = strstr(text, "\"block_work\":");
     assert_non_null(member);
-    return strtod(strchr(member, ':') + 1, NULL);
+    return strtod(strchr(member, ':') + 1, nullptr);
 }
 
 static void assert_refused_for(const char *pool, int64_t height, const char *id, const char *words)
@@ -251,7 +252,7 @@ static void assert_refused_for(const char *pool, int64_t height, const char *id,
     const struct fake_daemon_settings settings = on_main(height, id);
     struct trial_daemon found = try_daemon(&settings, pool);
     assert_true(found.is_of_other_chain);
-    if (strstr(found.error.text, words) == NULL)
+    if (strstr(found.error.text, words) == nullptr)
         fail_msg("%s", found.error.text);
 }
 
@@ -265,7 +266,7 @@ UNIT_TEST(daemon_of_another_coin_than_the_pools_is_named)
 
 UNIT_TEST(anchor_that_the_daemon_does_not_show_is_no_other_chain)
 {
-    const struct fake_daemon_settings settings = on_main(970000, NULL);
+    const struct fake_daemon_settings settings = on_main(970000, nullptr);
     struct trial_daemon found = try_daemon(&settings, "bitcoin");
     assert_non_null(strstr(found.error.text, "rejected getblockhash"));
 }
@@ -279,7 +280,7 @@ static void assert_no_new_pool(const char *chain, struct fake_daemon_settings se
     start(&thread, &settings, 1);
     assert_false(ask_for(chain, &thread, &pool, &error));
     clear(&thread);
-    if (strstr(error.text, words) == NULL)
+    if (strstr(error.text, words) == nullptr)
         fail_msg("%s", error.text);
 }
 
@@ -300,7 +301,7 @@ UNIT_TEST(expired_daemon_has_accepted_the_password)
 {
     const struct fake_daemon_settings settings = {
         .error_method = "getblockchaininfo", .error_code = -100, .error_message = "Use expire=0."};
-    struct trial_daemon found = try_daemon(&settings, NULL);
+    struct trial_daemon found = try_daemon(&settings, nullptr);
     assert_true(found.state.is_accepted);
     assert_non_null(strstr(found.error.text, "upgrade the full node"));
     assert_null(strstr(found.error.text, "expire=0"));
@@ -364,15 +365,17 @@ UNIT_TEST(check_tells_closed_port_wrong_chain_and_usable_daemon_apart)
     start(&thread, &(struct fake_daemon_settings){}, 7);
     snprintf(url, sizeof(url), "http://127.0.0.1:%u", fake_daemon_port(thread.daemon));
     assert_false(
-        pool_daemon_check(&daemon, chain_params_by_name("testnet4"), NULL, &found, &error));
+        pool_daemon_check(&daemon, chain_params_by_name("testnet4"), nullptr, &found, &error));
     assert_true(found.is_reached && found.is_accepted);
     assert_non_null(strstr(error.text, "the pool uses testnet4"));
-    assert_true(pool_daemon_check(&daemon, chain_params_by_name("regtest"), NULL, &found, &error));
+    assert_true(
+        pool_daemon_check(&daemon, chain_params_by_name("regtest"), nullptr, &found, &error));
     assert_int_equal(found.height, 7);
     net_wake_send(thread.end);
-    pthread_join(thread.thread, NULL);
+    pthread_join(thread.thread, nullptr);
     clear(&thread);
-    assert_false(pool_daemon_check(&daemon, chain_params_by_name("regtest"), NULL, &found, &error));
+    assert_false(
+        pool_daemon_check(&daemon, chain_params_by_name("regtest"), nullptr, &found, &error));
     assert_false(found.is_reached);
 }
 
@@ -385,7 +388,7 @@ UNIT_TEST(successor_keeps_all_settings_but_those_of_grains)
 UNIT_TEST(refusal_of_the_settings_is_passed_on_unchanged)
 {
     struct error error, cause;
-    struct daemon_client client = {.http = NULL};
+    struct daemon_client client = {.http = nullptr};
     struct pool pool = {.chain = chain_params_by_name("regtest")};
     const struct backend_daemon_config config = {.url = "ftp://127.0.0.1"};
     assert_false(daemon_client_init(&client, &config, pool.chain, &cause));

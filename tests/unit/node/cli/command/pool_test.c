@@ -294,14 +294,14 @@ UNIT_TEST(pool_on_a_test_chain_fits_one_core)
         const char *const argv[] = {"new",        "--name",          "reef", "--chain",
                                     chains[i][0], "--genesis-time",  "1",    "--anchor-height",
                                     "0",          "--anchor-header", ANCHOR, "-",
-                                    NULL};
+                                    nullptr};
         const char *const same[] = {"new",        "--name",
                                     "reef",       "--chain",
                                     chains[i][0], "--genesis-time",
                                     "1",          "--anchor-height",
                                     "0",          "--anchor-header",
                                     ANCHOR,       "-",
-                                    hashrate,     NULL};
+                                    hashrate,     nullptr};
         assert_int_equal(run(&(struct run){"pool", argv}, &said[0]), EXIT_OK);
         assert_int_equal(run(&(struct run){"pool", same}, &said[1]), EXIT_OK);
         assert_string_equal(said[0].out, said[1].out);

@@ -37,19 +37,19 @@ static inline int temporary_file(void)
     return file;
 }
 
-// Runs a command and captures standard output and standard error. argv ends with NULL.
+// Runs a command and captures standard output and standard error. argv ends with nullptr.
 static inline int run(const struct run *run, struct said *said)
 {
     int out = temporary_file(), error = temporary_file(), argc = 0;
-    fflush(NULL);
+    fflush(nullptr);
     int old_out = dup(STDOUT_FILENO), old_error = dup(STDERR_FILENO);
     dup2(out, STDOUT_FILENO);
     dup2(error, STDERR_FILENO);
-    while (run->argv[argc] != NULL)
+    while (run->argv[argc] != nullptr)
         argc++;
     int status =
         command_line_run(command_table, command_find(command_table, run->command), argc, run->argv);
-    fflush(NULL);
+    fflush(nullptr);
     dup2(old_out, STDOUT_FILENO);
     dup2(old_error, STDERR_FILENO);
     close(old_out);
@@ -62,14 +62,14 @@ static inline int run(const struct run *run, struct said *said)
 #define ARGV(...)                                                                                  \
     (const char *const[])                                                                          \
     {                                                                                              \
-        __VA_ARGS__, NULL                                                                          \
+        __VA_ARGS__, nullptr                                                                       \
     }
 
 static inline void assert_fails(const struct run *what, int status, const char *part)
 {
     struct said said;
     int found = run(what, &said);
-    if (found != status || strstr(said.error, part) == NULL)
+    if (found != status || strstr(said.error, part) == nullptr)
         fail_msg("status %d, \"%s\" instead of %d, \"%s\"", found, said.error, status, part);
     assert_memory_equal(said.error, "shoal: ", 7);
 }

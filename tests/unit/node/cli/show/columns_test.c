@@ -13,19 +13,19 @@ struct fan {
 };
 
 static const struct column fan_columns[] = {
-    COLUMN("speed", fan, speed, COUNT, NULL, .head = "rpm"),
-    COLUMN("name", fan, name, TEXT, NULL, .head = "fan"),
-    COLUMN("secret", fan, secret, COUNT, NULL),
-    COLUMN("hashrate", fan, hashrate, ESTIMATE, NULL, .unit = UNIT_HASHRATE, .head = "rate"),
-    COLUMN("earned_sats", fan, earned_sats, SATS, NULL, .head = "earned COIN"),
-    COLUMN("seen_at", fan, seen_at, TIME, NULL, .null = IF_ZERO, .head = "seen"),
-    COLUMN("delay_ms", fan, delay_ms, INTEGER, NULL, .unit = UNIT_MS, .head = "delay"),
-    COLUMN("is_loud", fan, is_loud, BOOL, NULL, .head = "loud"),
+    COLUMN("speed", fan, speed, COUNT, nullptr, .head = "rpm"),
+    COLUMN("name", fan, name, TEXT, nullptr, .head = "fan"),
+    COLUMN("secret", fan, secret, COUNT, nullptr),
+    COLUMN("hashrate", fan, hashrate, ESTIMATE, nullptr, .unit = UNIT_HASHRATE, .head = "rate"),
+    COLUMN("earned_sats", fan, earned_sats, SATS, nullptr, .head = "earned COIN"),
+    COLUMN("seen_at", fan, seen_at, TIME, nullptr, .null = IF_ZERO, .head = "seen"),
+    COLUMN("delay_ms", fan, delay_ms, INTEGER, nullptr, .unit = UNIT_MS, .head = "delay"),
+    COLUMN("is_loud", fan, is_loud, BOOL, nullptr, .head = "loud"),
 };
 static const struct schema fan_schema = SCHEMA(fan, fan_columns);
 
 static const struct show_cell fan_layout[] = {
-    {.member = "name"}, {.member = "speed"}, {.member = NULL}};
+    {.member = "name"}, {.member = "speed"}, {.member = nullptr}};
 
 static struct json *parse(const char *text)
 {
@@ -85,8 +85,8 @@ struct room {
 };
 
 static const struct column room_columns[] = {
-    NESTED("fan", room, fan, fan_schema, NULL),
-    COLUMN("doors", room, doors, COUNT, NULL, .head = "doors"),
+    NESTED("fan", room, fan, fan_schema, nullptr),
+    COLUMN("doors", room, doors, COUNT, nullptr, .head = "doors"),
 };
 static const struct schema room_schema = SCHEMA(room, room_columns);
 

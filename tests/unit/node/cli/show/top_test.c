@@ -39,7 +39,7 @@ static const char *drawn(struct top *top)
     struct buffer out = buffer_init(sizeof(text));
     top_draw(top, &out);
     assert_false(out.failed);
-    memcpy(text, out.data != NULL ? (const char *)out.data : "", out.size);
+    memcpy(text, out.data != nullptr ? (const char *)out.data : "", out.size);
     text[out.size] = '\0';
     buffer_clear(&out);
     return text;
@@ -49,7 +49,7 @@ static void assert_order(const char *text, const char *const names[4])
 {
     for (size_t i = 0; i < 4; i++) {
         text = strstr(text, names[i]);
-        if (text == NULL)
+        if (text == nullptr)
             fail_msg("\"%s\" is not there, or not behind the others", names[i]);
     }
 }
@@ -127,7 +127,7 @@ UNIT_TEST(nothing_is_erased_behind_a_line, set_up, tear_down)
 {
     struct top *top = *state;
     size_t erased = 0;
-    for (const char *at = drawn(top); (at = strstr(at, "\x1b[K")) != NULL; at++) {
+    for (const char *at = drawn(top); (at = strstr(at, "\x1b[K")) != nullptr; at++) {
         assert_memory_equal(at - 2, "1H", 2);
         erased++;
     }
@@ -194,12 +194,12 @@ UNIT_TEST(each_view_says_what_it_needs, set_up, tear_down)
 {
     struct top *top = *state;
     static const char keys[] = "omyphb";
-    static const char *const second[] = {"miners", "miners", "payouts", "peers", NULL, "blocks"};
+    static const char *const second[] = {"miners", "miners", "payouts", "peers", nullptr, "blocks"};
     for (size_t i = 0; keys[i] != '\0'; i++) {
         char key[2] = {keys[i], '\0'};
         type(top, key);
         assert_string_equal(top_wants(top, 0), "status");
-        if (second[i] == NULL)
+        if (second[i] == nullptr)
             assert_null(top_wants(top, 1));
         else
             assert_string_equal(top_wants(top, 1), second[i]);

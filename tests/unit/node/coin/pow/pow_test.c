@@ -72,6 +72,6 @@ UNIT_TEST(rows_describe_their_algorithms)
 UNIT_TEST(freeing_no_memory_is_fine)
 {
     errno = EIO; // as in the clean-up after a failure
-    pow_memory_free(NULL);
+    pow_memory_free(nullptr);
     assert_int_equal(errno, EIO);
 }

@@ -154,6 +154,6 @@ UNIT_TEST(the_widest_implementation_is_used_and_unknown_ones_are_refused)
 UNIT_TEST(freeing_no_memory_is_fine)
 {
     errno = EIO; // as in the clean-up after a failure
-    scrypt_memory_free(NULL);
+    scrypt_memory_free(nullptr);
     assert_int_equal(errno, EIO);
 }

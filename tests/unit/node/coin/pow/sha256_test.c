@@ -129,7 +129,7 @@ static void a_message_cut_anywhere_has_the_same_hash(void **)
 static void nothing_may_be_absorbed_from_nowhere(void **)
 {
     struct hash256 expected = sodium_once("", 0);
-    struct hash256 hash = sha256_once(NULL, 0);
+    struct hash256 hash = sha256_once(nullptr, 0);
     assert_hash_equal(&hash, &expected);
 }
 
@@ -258,8 +258,8 @@ int main(void)
         cmocka_unit_test(sha_instructions_are_used_if_the_processor_has_them)};
     const struct CMUnitTest other[] = {
         cmocka_unit_test(openssl_can_be_selected_on_every_processor)};
-    int failed = cmocka_run_group_tests(usual, NULL, NULL);
-    failed += cmocka_run_group_tests(tests, NULL, NULL);
-    failed += cmocka_run_group_tests(other, NULL, NULL);
-    return failed + cmocka_run_group_tests(tests, NULL, NULL);
+    int failed = cmocka_run_group_tests(usual, nullptr, nullptr);
+    failed += cmocka_run_group_tests(tests, nullptr, nullptr);
+    failed += cmocka_run_group_tests(other, nullptr, nullptr);
+    return failed + cmocka_run_group_tests(tests, nullptr, nullptr);
 }

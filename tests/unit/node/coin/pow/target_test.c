@@ -26,7 +26,7 @@ static BIGNUM *to_bn(const struct u256 *value)
 {
     uint8_t bytes[32];
     u256_to_bytes_le(value, bytes);
-    BIGNUM *bn = BN_lebin2bn(bytes, sizeof bytes, NULL);
+    BIGNUM *bn = BN_lebin2bn(bytes, sizeof bytes, nullptr);
     assert_non_null(bn);
     return bn;
 }
@@ -48,7 +48,7 @@ static BIGNUM *quotient_bn(const BIGNUM *a, const BIGNUM *b)
 {
     BIGNUM *quotient = BN_new();
     BN_CTX *ctx = BN_CTX_new();
-    assert_int_equal(BN_div(quotient, NULL, a, b, ctx), 1);
+    assert_int_equal(BN_div(quotient, nullptr, a, b, ctx), 1);
     BN_CTX_free(ctx);
     return quotient;
 }

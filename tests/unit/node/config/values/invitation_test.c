@@ -36,7 +36,7 @@ static void assert_refused(const uint8_t *fields, size_t size, const char *cause
 {
     struct reading got;
     assert_int_equal(read_fields(fields, size, &got), INVITATION_REFUSED);
-    if (strstr(got.error.text, cause) == NULL)
+    if (strstr(got.error.text, cause) == nullptr)
         fail_msg("\"%s\" is not in \"%s\"", cause, got.error.text);
 }
 

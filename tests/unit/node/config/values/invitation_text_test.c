@@ -19,7 +19,7 @@ static void assert_result(const char *text, enum invitation_result wanted, const
     struct invitation invitation;
     struct error error = {};
     enum invitation_result result = invitation_text_read(text_span_of(text), &invitation, &error);
-    if (result != wanted || strstr(error.text, cause) == NULL)
+    if (result != wanted || strstr(error.text, cause) == nullptr)
         fail_msg("%d \"%s\" instead of %d \"%s\" for %s", result, error.text, wanted, cause, text);
 }
 
@@ -73,7 +73,8 @@ static void write_mailed(struct random *random, const char *text, struct buffer 
 UNIT_TEST(random_invitation_survives_the_mail_and_no_typing_error)
 {
     const char *rounds = getenv("INVITATION_ROUNDS");
-    for (uint64_t seed = 0; seed < (rounds == NULL ? 2000 : strtoull(rounds, NULL, 10)); seed++) {
+    for (uint64_t seed = 0; seed < (rounds == nullptr ? 2000 : strtoull(rounds, nullptr, 10));
+         seed++) {
         struct random random;
         struct invitation sent, received;
         char text[INVITATION_TEXT_SIZE], bytes[TEXT_SIZE];

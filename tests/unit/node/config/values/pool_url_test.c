@@ -67,7 +67,7 @@ UNIT_TEST(other_addresses_are_explained)
         struct error wrong;
         if (pool_url_parse(invalid[i].text, &pool, &wrong))
             fail_msg("\"%s\" was accepted", invalid[i].text);
-        if (strstr(wrong.text, invalid[i].wrong) == NULL)
+        if (strstr(wrong.text, invalid[i].wrong) == nullptr)
             fail_msg("\"%s\": %s", invalid[i].text, wrong.text);
     }
 }

@@ -143,7 +143,7 @@ UNIT_TEST(wrong_receivers_are_explained)
         struct error wrong;
         if (receiver_parse(invalid[i].text, &receiver, &wrong))
             fail_msg("\"%s\" is accepted", invalid[i].text);
-        if (strstr(wrong.text, invalid[i].wrong) == NULL)
+        if (strstr(wrong.text, invalid[i].wrong) == nullptr)
             fail_msg("\"%s\": \"%s\"", invalid[i].text, wrong.text);
     }
 }

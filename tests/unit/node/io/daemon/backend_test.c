@@ -179,7 +179,7 @@ static const struct fault_case faults[] = {
 static void assert_error(struct harness *harness, size_t i, const char *part)
 {
     struct daemon_view view = harness_daemon_view(harness, i);
-    if (strstr(view.error.text, part) == NULL)
+    if (strstr(view.error.text, part) == nullptr)
         fail_msg("daemon %zu: '%s' lacks '%s'", i, view.error.text, part);
 }
 

@@ -15,7 +15,7 @@ static void on_answered(void *context, const struct chain_query_question *questi
 {
     struct answers *answers = context;
     answers->count++;
-    if (id == NULL)
+    if (id == nullptr)
         answers->unknown++;
     else
         answers->ids[question->height] = *id;
@@ -24,7 +24,7 @@ static void on_answered(void *context, const struct chain_query_question *questi
 static void on_block(void *context, const uint8_t *bytes, size_t size, const char *error)
 {
     struct answers *answers = context;
-    assert_true(bytes == NULL && size == 0 && error[0] != '\0');
+    assert_true(bytes == nullptr && size == 0 && error[0] != '\0');
     answers->refusals++;
 }
 

@@ -15,18 +15,18 @@ static bool advises(const struct chain_params *params, int reason, const char *t
     struct error error;
     memset(path, 'x', sizeof(path) - 1); // the advice must fit behind the longest path
     cookie_describe_unread(params, path, reason, &error);
-    return strstr(error.text, text) != NULL;
+    return strstr(error.text, text) != nullptr;
 }
 
 UNIT_TEST(only_bitcoind_can_share_its_cookie_with_a_group)
 {
     const struct chain_params *params;
-    for (size_t i = 0; (params = chain_params_row(i)) != NULL; i++)
+    for (size_t i = 0; (params = chain_params_row(i)) != nullptr; i++)
         assert_int_equal(advises(params, EACCES, "rpccookieperms=group (from Bitcoin Core 28)"),
                          strcmp(params->daemon_name, "bitcoind") == 0 && chain_has_segwit(params));
-    for (size_t i = 0; aux_chain_row(i) != NULL; i++)
+    for (size_t i = 0; aux_chain_row(i) != nullptr; i++)
         assert_false(advises(&aux_chain_row(i)->params, EACCES, "rpccookieperms"));
-    assert_false(advises(NULL, EACCES, "rpccookieperms"));
+    assert_false(advises(nullptr, EACCES, "rpccookieperms"));
 }
 
 UNIT_TEST(password_is_advised_for_a_cookie_of_another_user)
@@ -51,13 +51,13 @@ UNIT_TEST(closed_folder_is_named_only_if_access_is_denied)
     assert_false(advises(chain_params_by_name("bitcoin"), ENOENT, "folder above"));
 }
 
-// text: NULL keeps the file.
+// text: nullptr keeps the file.
 static struct cookie read_conf(const char *path, const char *text)
 {
     struct cookie cookie = {.params = chain_params_by_name("litecoin")};
-    FILE *file = fopen(path, text == NULL ? "a" : "w");
+    FILE *file = fopen(path, text == nullptr ? "a" : "w");
     assert_non_null(file);
-    fputs(text == NULL ? "" : text, file);
+    fputs(text == nullptr ? "" : text, file);
     fclose(file);
     snprintf(cookie.path, sizeof(cookie.path), "%s", path);
     cookie_read(&cookie);
@@ -76,7 +76,7 @@ UNIT_TEST(login_in_the_configuration_of_a_daemon_must_be_text)
     assert_non_null(strstr(cookie.error.text, "litecoin.conf\": line 2 "));
     for (enum utf16_form form = 0; form < UTF16_FORMS; form++) {
         assert_true(utf16_write_file(path, "rpcpassword=x\r\n", form));
-        cookie = read_conf(path, NULL);
+        cookie = read_conf(path, nullptr);
         assert_string_equal(cookie.password, utf16_has_mark(form) ? "x" : "");
         assert_int_equal(cookie.error.code == ERROR_NOT_UTF8, !utf16_has_mark(form));
     }

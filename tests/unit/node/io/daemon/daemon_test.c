@@ -15,12 +15,12 @@
 static bool is_refused(struct harness *harness)
 {
     return strstr(harness_daemon_view(harness, 0).error.text, "rejected the user and password") !=
-           NULL;
+           nullptr;
 }
 
 static bool is_unreached(struct harness *harness)
 {
-    return strstr(harness_daemon_view(harness, 0).error.text, "connection refused") != NULL;
+    return strstr(harness_daemon_view(harness, 0).error.text, "connection refused") != nullptr;
 }
 
 // The advice contains an option only if the daemon supports it.
@@ -39,7 +39,7 @@ UNIT_TEST(advice_fits_the_daemon_of_the_chain)
         harness_start(&harness);
         harness_run_until(&harness, is_unreached);
         assert_non_null(strstr(harness_daemon_view(&harness, 0).error.text, cases[i].advice));
-        assert_int_equal(strstr(harness_daemon_view(&harness, 0).error.text, "rpcbind") != NULL,
+        assert_int_equal(strstr(harness_daemon_view(&harness, 0).error.text, "rpcbind") != nullptr,
                          strcmp(cases[i].chain, "devchain") != 0);
         harness_clear(&harness);
     }
@@ -181,9 +181,9 @@ UNIT_TEST(refusals_of_the_http_server_name_the_setting_to_change)
         const char *remedy;
     } cases[] = {
         {400, "The plain HTTP request was sent to HTTPS port", "https://"}, // nginx
-        {401, NULL, "check rpcuser and rpcpassword"},
-        {403, NULL, "check rpcallowip and rpcwhitelist"},
-        {404, NULL, "write the URL of Bitcoin Core without a path"},
+        {401, nullptr, "check rpcuser and rpcpassword"},
+        {403, nullptr, "check rpcallowip and rpcwhitelist"},
+        {404, nullptr, "write the URL of Bitcoin Core without a path"},
         {500, "Work queue depth exceeded", "raise rpcthreads and rpcworkqueue"}, // litecoind 0.21
         {503, "Work queue depth exceeded", "raise rpcthreads and rpcworkqueue"},
     };
@@ -227,7 +227,7 @@ static void assert_rule(const struct fake_daemon_settings *settings, const char 
     harness_start(&harness);
     harness_run_until(&harness, has_error);
     struct daemon_view view = harness_daemon_view(&harness, 0);
-    if (strstr(view.error.text, part) == NULL)
+    if (strstr(view.error.text, part) == nullptr)
         fail_msg("\"%s\" is not in \"%s\"", part, view.error.text);
     *fake_daemon_settings(harness.daemons[0]) = (struct fake_daemon_settings){.rule = "optional"};
     harness_run_until(&harness, has_work);
@@ -299,7 +299,7 @@ static void assert_refused(struct harness *harness, const char *part)
     struct error error = {};
     const struct backend_events events = {.context = harness};
     assert_null(backend_new(harness->loop, &harness->env, &harness->config, &events, &error));
-    if (strstr(error.text, part) == NULL)
+    if (strstr(error.text, part) == nullptr)
         fail_msg("'%s' lacks '%s'", error.text, part);
     assert_null(strstr(error.text, "opensesame"));
 }
@@ -349,7 +349,7 @@ static void assert_rules(const struct chain_params *params, const char *expected
     const struct daemon_client client = {.params = params};
     struct buffer out = buffer_init_fixed(text, sizeof(text) - 1);
     struct json_writer writer = json_writer_init(&out);
-    json_begin_object(&writer, NULL);
+    json_begin_object(&writer, nullptr);
     daemon_write_rules(&client, &writer);
     json_end_object(&writer);
     assert_string_equal(text, expected);
@@ -474,7 +474,7 @@ UNIT_TEST(failed_search_names_the_setting_for_another_host_that_it_does_not_foll
         struct harness harness;
         const struct test_folder home = start_search(&harness, hosts[i]);
         const struct error error = harness_daemon_view(&harness, 0).error;
-        assert_int_equal(strstr(error.text, "rpcconnect") != NULL, i == 0);
+        assert_int_equal(strstr(error.text, "rpcconnect") != nullptr, i == 0);
         harness_clear(&harness);
         test_folder_remove(&home);
     }

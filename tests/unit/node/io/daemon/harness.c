@@ -39,7 +39,7 @@ void harness_know_header(struct harness *harness, const struct hash256 *id)
 static bool has_header(void *context, const struct hash256 *id)
 {
     struct harness *harness = context;
-    return map_find(harness->headers, id) != NULL;
+    return map_find(harness->headers, id) != nullptr;
 }
 
 void harness_hurry(struct harness *harness)
@@ -57,7 +57,7 @@ static void on_headers(void *context, const uint8_t *headers, size_t count)
     for (size_t i = 0; i < count; i++) {
         struct header header = header_decode(headers + i * HEADER_SIZE);
         harness->headers_broke_order =
-            harness->headers_broke_order || map_find(harness->headers, &header.prev) == NULL;
+            harness->headers_broke_order || map_find(harness->headers, &header.prev) == nullptr;
         harness->headers_last = header_id(headers + i * HEADER_SIZE);
         harness_know_header(harness, &harness->headers_last);
         harness->headers_count++;
@@ -145,7 +145,7 @@ void harness_start(struct harness *harness)
     struct error error = {};
     const struct backend_events events = {.context = harness,
                                           .headers_context = harness,
-                                          .tip_changed = harness->has_tips ? on_tip : NULL,
+                                          .tip_changed = harness->has_tips ? on_tip : nullptr,
                                           .template_changed = on_template,
                                           .work_unsafe = on_unsafe,
                                           .headers_arrived = on_headers,
@@ -154,7 +154,7 @@ void harness_start(struct harness *harness)
                                           .blocks_context = harness,
                                           .block_result = on_result};
     harness->backend = backend_new(harness->loop, &harness->env, &harness->config, &events, &error);
-    if (harness->backend == NULL)
+    if (harness->backend == nullptr)
         fail_msg("%s", error.text);
 }
 
@@ -167,7 +167,7 @@ static size_t count_events(const struct harness *harness)
 void harness_expect_silent_end(struct harness *harness)
 {
     backend_free(harness->backend);
-    harness->backend = NULL;
+    harness->backend = nullptr;
     size_t before = count_events(harness);
     harness_run_for(harness, 20);
     assert_int_equal(count_events(harness), before);
@@ -186,7 +186,7 @@ void harness_clear(struct harness *harness)
 void harness_kill(struct harness *harness, size_t i)
 {
     fake_daemon_free(harness->daemons[i]);
-    harness->daemons[i] = NULL;
+    harness->daemons[i] = nullptr;
 }
 
 void harness_revive(struct harness *harness, size_t i, size_t blocks, uint32_t branch)

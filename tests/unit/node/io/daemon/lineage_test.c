@@ -16,7 +16,7 @@
 
 static const int64_t heights[] = {0, 478559, 556767, 661648, 969696};
 
-// The ids of a daemon at those heights; NULL: it refuses the call.
+// The ids of a daemon at those heights; nullptr: it refuses the call.
 struct ids {
     const char *at[5];
 };
@@ -25,7 +25,7 @@ static const struct ids cash = {{BITCOIN_0, CASH_1, CASH_2, CASH_3, ANCHOR}};
 static const struct ids sv = {{BITCOIN_0, CASH_1, OTHER, OTHER, OTHER}};
 static const struct ids ecash = {{BITCOIN_0, CASH_1, CASH_2, OTHER, OTHER}};
 static const struct ids litecoin = {{LITECOIN_0, OTHER, OTHER, OTHER, ANCHOR}};
-static const struct ids proxy = {{NULL, NULL, NULL, NULL, ANCHOR}};
+static const struct ids proxy = {{nullptr, nullptr, nullptr, nullptr, ANCHOR}};
 
 static struct lineage check(const char *chain, const struct ids *ids, int64_t tip_height)
 {
@@ -36,7 +36,7 @@ static struct lineage check(const char *chain, const struct ids *ids, int64_t ti
         char text[80] = "null";
         assert_true(height <= tip_height);
         for (size_t i = 0; i < 5; i++) {
-            if (heights[i] == height && ids->at[i] != NULL)
+            if (heights[i] == height && ids->at[i] != nullptr)
                 snprintf(text, sizeof(text), "\"%s\"", ids->at[i]);
         }
         struct json *json = json_parse(text, strlen(text), 1);
@@ -52,26 +52,26 @@ UNIT_TEST(other_coin_is_named_as_soon_as_the_daemon_has_a_block_of_its_own)
         const char *chain;
         const struct ids *ids;
         int64_t height;
-        const char *named; // NULL: it passes
+        const char *named; // nullptr: it passes
     } cases[] = {
-        {"bitcoincash", &cash, SYNCED, NULL},
-        {"bitcoincash", &bitcoin, 478558, NULL},
+        {"bitcoincash", &cash, SYNCED, nullptr},
+        {"bitcoincash", &bitcoin, 478558, nullptr},
         {"bitcoincash", &bitcoin, 478559, "of Bitcoin, not of Bitcoin Cash:"},
         {"bitcoincash", &bitcoin, SYNCED, "of Bitcoin, not of Bitcoin Cash:"},
-        {"bitcoincash", &sv, 556766, NULL},
+        {"bitcoincash", &sv, 556766, nullptr},
         {"bitcoincash", &sv, SYNCED, "of Bitcoin SV, not of Bitcoin Cash:"},
-        {"bitcoincash", &ecash, 661647, NULL},
+        {"bitcoincash", &ecash, 661647, nullptr},
         {"bitcoincash", &ecash, 661648, "of eCash, not of Bitcoin Cash:"},
         {"bitcoincash", &litecoin, 5, "of Litecoin, not of Bitcoin Cash:"},
-        {"bitcoincash", &proxy, SYNCED, NULL},
-        {"bitcoin", &bitcoin, SYNCED, NULL},
-        {"bitcoin", &cash, 478558, NULL},
+        {"bitcoincash", &proxy, SYNCED, nullptr},
+        {"bitcoin", &bitcoin, SYNCED, nullptr},
+        {"bitcoin", &cash, 478558, nullptr},
         {"bitcoin", &cash, 478559, "of Bitcoin Cash, not of Bitcoin:"},
         {"bitcoin", &cash, SYNCED, "of Bitcoin Cash, not of Bitcoin:"},
         {"bitcoin", &sv, SYNCED, "of Bitcoin SV, not of Bitcoin:"},
         {"bitcoin", &ecash, SYNCED, "of eCash, not of Bitcoin:"},
-        {"bitcoin", &proxy, SYNCED, NULL},
-        {"litecoin", &litecoin, SYNCED, NULL},
+        {"bitcoin", &proxy, SYNCED, nullptr},
+        {"litecoin", &litecoin, SYNCED, nullptr},
         {"litecoin", &bitcoin, SYNCED, "of Bitcoin, not of Litecoin:"},
         {"litecoin", &cash, SYNCED, "of Bitcoin Cash, not of Litecoin:"},
     };
@@ -79,7 +79,7 @@ UNIT_TEST(other_coin_is_named_as_soon_as_the_daemon_has_a_block_of_its_own)
         struct error error = {};
         struct lineage lineage = check(cases[i].chain, cases[i].ids, cases[i].height);
         bool is_right = lineage_is_right(&lineage, "URL", &error);
-        if (cases[i].named == NULL ? !is_right : strstr(error.text, cases[i].named) == NULL)
+        if (cases[i].named == nullptr ? !is_right : strstr(error.text, cases[i].named) == nullptr)
             fail_msg("case %zu: %s", i, error.text);
     }
 }

@@ -72,7 +72,7 @@ UNIT_TEST(template_that_a_new_block_has_overtaken_is_not_taken)
 
 static bool is_away(struct harness *harness)
 {
-    return strstr(harness_daemon_view(harness, 0).error.text, "connection refused") != NULL;
+    return strstr(harness_daemon_view(harness, 0).error.text, "connection refused") != nullptr;
 }
 
 static bool is_refused(struct harness *harness)
@@ -315,7 +315,7 @@ UNIT_TEST(wait_for_a_height_is_repeated_after_a_full_queue)
     settings->recorded_body = "Work queue depth exceeded";
     harness_start(&harness);
     harness_run_until(&harness, has_refused_a_wait);
-    settings->recorded_method = NULL;
+    settings->recorded_method = nullptr;
     harness_run_until(&harness, has_wait);
     assert_int_equal(fake_daemon_longpolls_begun(harness.daemons[0]), 0);
     harness_clear(&harness);

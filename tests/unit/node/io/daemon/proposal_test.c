@@ -58,7 +58,7 @@ UNIT_TEST(only_an_answer_about_the_block_is_a_verdict_on_it)
         harness_init(&harness, 1);
         struct proposal *proposal = propose(&harness, rows[i].status, rows[i].body);
         if (proposal_verdict(proposal) != rows[i].verdict ||
-            strstr(proposal_reason(proposal), rows[i].reason) == NULL)
+            strstr(proposal_reason(proposal), rows[i].reason) == nullptr)
             fail_msg("%s: %d, %s", rows[i].body, (int)proposal_verdict(proposal),
                      proposal_reason(proposal));
         proposal_free(proposal);

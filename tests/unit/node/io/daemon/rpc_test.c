@@ -8,8 +8,8 @@ UNIT_TEST(call_is_written_in_the_first_form)
     struct buffer out = buffer_init(1000);
     struct json_writer writer = json_writer_init(&out);
     rpc_begin_call(&writer, 7, "getblockheader");
-    json_write_text(&writer, NULL, "00ff");
-    json_write_bool(&writer, NULL, false);
+    json_write_text(&writer, nullptr, "00ff");
+    json_write_bool(&writer, nullptr, false);
     rpc_end_call(&writer);
     static const char wanted[] = "{\"jsonrpc\":\"1.0\",\"id\":7,\"method\":\"getblockheader\","
                                  "\"params\":[\"00ff\",false]}";
@@ -22,7 +22,7 @@ UNIT_TEST(batch_is_an_array_of_calls)
 {
     struct buffer out = buffer_init(1000);
     struct json_writer writer = json_writer_init(&out);
-    json_begin_array(&writer, NULL);
+    json_begin_array(&writer, nullptr);
     for (uint64_t i = 0; i < 2; i++) {
         rpc_begin_call(&writer, i, "m");
         rpc_end_call(&writer);

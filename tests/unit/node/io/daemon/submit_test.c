@@ -17,7 +17,7 @@ UNIT_TEST(words_of_the_daemons_become_fates)
         enum block_fate fate;
         const char *reason;
     } cases[] = {
-        {NULL, BLOCK_ACCEPTED, ""},
+        {nullptr, BLOCK_ACCEPTED, ""},
         {"duplicate", BLOCK_KNOWN, "duplicate"},
         {"duplicate-inconclusive", BLOCK_KNOWN, "duplicate-inconclusive"},
         {"duplicate-invalid", BLOCK_REJECTED, "duplicate-invalid"},
@@ -104,7 +104,7 @@ UNIT_TEST(passing_words_are_asked_about_again)
         harness_submit(&harness);
         harness_run_for(&harness, 100);
         assert_int_equal(harness.reports_count, 0);
-        settings->submit_result = NULL;
+        settings->submit_result = nullptr;
         harness_run_until(&harness, has_report);
         assert_int_equal(harness.reports[0].fate, BLOCK_ACCEPTED);
         harness.reports_count = 0;
@@ -231,7 +231,7 @@ UNIT_TEST(block_is_sent_again_as_soon_as_the_daemon_has_another_tip)
     harness_submit(&harness);
     harness_run_for(&harness, AFTER_TRY_MS);
     assert_int_equal(harness.reports_count, 0);
-    fake_daemon_settings(harness.daemons[0])->submit_result = NULL;
+    fake_daemon_settings(harness.daemons[0])->submit_result = nullptr;
     fake_daemon_mine(harness.daemons[0], 1, 1);
     harness_run_until(&harness, has_report);
     assert_int_equal(harness.reports[0].fate, BLOCK_ACCEPTED);
@@ -254,7 +254,7 @@ UNIT_TEST(block_is_sent_again_as_soon_as_the_daemon_has_the_one_below)
     backend_submit_block(harness.backend, &above_id, above, sizeof(above));
     harness_run_for(&harness, AFTER_TRY_MS);
     assert_int_equal(harness.reports_count, 0);
-    fake_daemon_settings(harness.daemons[0])->submit_result = NULL;
+    fake_daemon_settings(harness.daemons[0])->submit_result = nullptr;
     backend_submit_block(harness.backend, &below_id, below, sizeof(below));
     harness_run_until(&harness, has_two_reports);
     assert_int_equal(harness.reports[1].fate, BLOCK_ACCEPTED);
@@ -317,7 +317,7 @@ UNIT_TEST(repeated_block_delays_no_second_attempt_of_a_new_one)
     settings->submit_result = "time-too-new";
     struct hash256 found = harness_submit(&harness);
     harness_run_until(&harness, has_two_submits);
-    settings->submit_result = NULL;
+    settings->submit_result = nullptr;
     harness_run_until(&harness, has_report);
     assert_true(hash_equal(&harness.reports[0].hash, &found));
     assert_int_equal(harness.reports[0].fate, BLOCK_ACCEPTED);
@@ -344,7 +344,7 @@ UNIT_TEST(repeated_block_waits_for_the_result_of_its_parent)
     char hex[2 * sizeof(below) + 1];
     hex_encode(below, sizeof(below), hex);
     assert_string_equal(fake_daemon_submitted(harness.daemons[0]), hex);
-    fake_daemon_settings(harness.daemons[0])->submit_result = NULL;
+    fake_daemon_settings(harness.daemons[0])->submit_result = nullptr;
     harness_run_until(&harness, has_two_reports);
     assert_true(hash_equal(&harness.reports[1].hash, &above_id));
     assert_int_equal(submits(&harness), refused + 2);

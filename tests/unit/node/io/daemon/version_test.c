@@ -71,8 +71,8 @@ UNIT_TEST(only_releases_without_the_newest_rule_get_a_warning)
         {ANSWER(210400), "has version 0.21.4, which", true},
         {ANSWER(210506), "has version 0.21.5.6, which", true},
         {ANSWER(210507), "upgrade to 0.21.5.8 or later", false},
-        {ANSWER(210508), NULL, false},
-        {ANSWER(240001), NULL, false},
+        {ANSWER(210508), nullptr, false},
+        {ANSWER(240001), nullptr, false},
     };
     struct harness harness;
     begin(&harness, "litecoin", 200, debian);
@@ -82,7 +82,7 @@ UNIT_TEST(only_releases_without_the_newest_rule_get_a_warning)
         struct daemon_view view = harness_daemon_view(&harness, 0);
         assert_int_equal(view.state, DAEMON_READY);
         assert_int_equal(backend_is_outdated(harness.backend), cases[i].lacks_rules);
-        if (cases[i].warning == NULL)
+        if (cases[i].warning == nullptr)
             assert_string_equal(view.warning.text, "");
         else
             assert_non_null(strstr(view.warning.text, cases[i].warning));
@@ -209,7 +209,7 @@ UNIT_TEST(warnings_are_passed_on_without_the_advice_to_ignore_the_expiry)
     assert_string_equal(view.warning.text, "");
     assert_non_null(strstr(view.notice.text, "reports \"Disk space ??? is low!\""));
     assert_string_equal(warn(&harness, "").notice.text, "");
-    assert_string_equal(warn(&harness, NULL).notice.text, "");
+    assert_string_equal(warn(&harness, nullptr).notice.text, "");
     assert_int_equal(test_log_count(&harness.lines, "coin daemon reports a warning"), 2);
     harness_clear(&harness);
 }

@@ -15,7 +15,7 @@ static bool *is_exiting(void)
 
 static void on_free(void *memory, const char *, int)
 {
-    if (*is_exiting() && memory != NULL)
+    if (*is_exiting() && memory != nullptr)
         _exit(EXIT_FAILURE);
     free(memory);
 }
@@ -23,12 +23,12 @@ static void on_free(void *memory, const char *, int)
 static int status_of_exit(bool is_cleaned_up)
 {
     int status;
-    assert_int_equal(fflush(NULL), 0);
+    assert_int_equal(fflush(nullptr), 0);
     pid_t child = fork();
     if (child == 0) {
-        CRYPTO_set_mem_functions(NULL, NULL, on_free);
+        CRYPTO_set_mem_functions(nullptr, nullptr, on_free);
         authorities_outlast_exit();
-        OPENSSL_init_crypto(OPENSSL_INIT_ADD_ALL_DIGESTS, NULL);
+        OPENSSL_init_crypto(OPENSSL_INIT_ADD_ALL_DIGESTS, nullptr);
         *is_exiting() = true;
         if (is_cleaned_up)
             OPENSSL_cleanup();

@@ -55,7 +55,8 @@ static FILE *open_counted(const char *path, const char *mode)
         void *symbol;
         open_file *call;
     } real = {.symbol = dlsym(RTLD_NEXT, "fopen")};
-    if (strstr(path, "shoal-authorities") != NULL || strstr(path, "ca-certificates") != NULL) {
+    if (strstr(path, "shoal-authorities") != nullptr ||
+        strstr(path, "ca-certificates") != nullptr) {
         pair()->opened++;
         pair()->opened_by_loop += pthread_equal(pthread_self(), pair()->thread) != 0;
     }
@@ -174,7 +175,7 @@ UNIT_TEST(cancelled_request_does_not_wait_for_certificates, set_up, tear_down)
                                       .timeout_ms = 10000,
                                       .connect_timeout_ms = 10000,
                                       .answered = answered,
-                                      .context = NULL};
+                                      .context = nullptr};
     struct http_exchange *exchange = http_client_start(w->client, &request);
     assert_non_null(exchange);
     http_exchange_cancel(exchange);

@@ -231,7 +231,7 @@ static atomic_uint *lookups_count(void)
 // NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name)
 int getaddrinfo(const char *, const char *, const struct addrinfo *, struct addrinfo **result)
 {
-    *result = NULL;
+    *result = nullptr;
     ++*lookups_count();
     return EAI_NONAME;
 }
@@ -257,7 +257,7 @@ UNIT_TEST(onion_address_without_a_proxy_is_not_looked_up, scripted_proxy_set_up,
         snprintf(url, sizeof(url), "smtp://%s", hosts[i]);
         assert_string_equal(send_mail(proxy, url, route_of(proxy, url)).text, PROXY_ONION);
     }
-    assert_null(net_resolve_begin(proxy->loop, hosts[1], 1, NULL, NULL));
+    assert_null(net_resolve_begin(proxy->loop, hosts[1], 1, nullptr, nullptr));
     const struct net_connect_options to = {.host = hosts[1], .port = 1, .party = NET_PARTY_DAEMON};
     net_connect(proxy->loop, &to, &events, proxy->loop);
     net_loop_run(proxy->loop);
@@ -273,5 +273,5 @@ int main(void)
     setenv("no_proxy", "*", 1);
     setenv("NO_PROXY", "*", 1);
     setenv("ALL_PROXY", "socks5://127.0.0.1:1", 1);
-    return unit_run("tests", NULL);
+    return unit_run("tests", nullptr);
 }

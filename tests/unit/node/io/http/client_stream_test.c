@@ -19,7 +19,7 @@ struct stream_pair {
     struct net_loop *loop;
     struct log *log;
     struct net_listener *listener;
-    struct tls_server *tls; // NULL: a server without TLS
+    struct tls_server *tls; // nullptr: a server without TLS
     struct tls_identity *identity;
     struct net_connection *accepted;
     bool is_silent; // the server reads nothing
@@ -40,7 +40,7 @@ static void on_server_received(void *, struct net_connection *connection, const 
 static void on_server_closed(void *context, struct net_connection *, const char *)
 {
     struct stream_pair *pair = context;
-    pair->accepted = NULL;
+    pair->accepted = nullptr;
 }
 
 static const struct net_connection_events server_events = {.received = on_server_received,
@@ -51,7 +51,7 @@ static void on_first(void *context, struct net_connection *connection, const uin
 {
     struct stream_pair *pair = context;
     net_connection_hand_over(connection, &server_events, pair);
-    if (pair->tls == NULL)
+    if (pair->tls == nullptr)
         on_server_received(context, connection, data, size);
     else
         assert_true(tls_stream_begin(pair->tls, pair->identity, connection, data, size));
@@ -77,7 +77,7 @@ static void add_tls(struct stream_pair *pair)
     tls_server_free(pair->tls);
     tls_identity_unref(pair->identity);
     struct buffer pem = buffer_init(65536);
-    assert_true(tls_self_signed_write(NULL, &pem));
+    assert_true(tls_self_signed_write(nullptr, &pem));
     pair->identity = tls_identity_parse(&pem);
     assert_non_null(pair->identity);
     buffer_clear(&pem);
@@ -109,7 +109,7 @@ static void on_closed(void *context, const char *reason)
     pair->closed++;
     snprintf(pair->reason, sizeof(pair->reason), "%s", reason);
     client_stream_close(pair->stream);
-    pair->stream = NULL;
+    pair->stream = nullptr;
     net_loop_stop(pair->loop);
 }
 
@@ -120,7 +120,7 @@ static void connect_to(struct stream_pair *pair, const char *host, uint16_t port
 {
     const struct client_stream_options options = {.host = host,
                                                   .port = port,
-                                                  .is_encrypted = pair->identity != NULL,
+                                                  .is_encrypted = pair->identity != nullptr,
                                                   .timeout_ms = TIMEOUT_MS};
     pair->stream = client_stream_open(pair->loop, &options, &client_events, pair);
     assert_non_null(pair->stream);
@@ -138,16 +138,16 @@ static int set_up(void **state)
     unsetenv("SSL_CERT_FILE");
     unsetenv("SSL_CERT_DIR");
     *state = pair;
-    return pair->listener == NULL;
+    return pair->listener == nullptr;
 }
 
 static int tear_down(void **state)
 {
     struct stream_pair *pair = *state;
     client_stream_close(pair->stream);
-    if (pair->accepted != NULL)
+    if (pair->accepted != nullptr)
         net_connection_reset(pair->accepted);
-    if (pair->listener != NULL)
+    if (pair->listener != nullptr)
         net_listener_close(pair->listener);
     tls_server_free(pair->tls);
     tls_identity_unref(pair->identity);
@@ -258,7 +258,7 @@ UNIT_TEST(closed_port_is_reported, set_up, tear_down)
     struct stream_pair *pair = *state;
     uint16_t port = net_listener_port(pair->listener);
     net_listener_close(pair->listener);
-    pair->listener = NULL;
+    pair->listener = nullptr;
     connect_to(pair, "127.0.0.1", port);
     net_loop_run(pair->loop);
     assert_int_equal(pair->connected, 0);
@@ -282,7 +282,7 @@ static void on_flood(void *context, struct now now)
 {
     struct stream_pair *pair = context;
     static const uint8_t much[CLIENT_STREAM_UNSENT_MAX / 2];
-    if (pair->stream == NULL)
+    if (pair->stream == nullptr)
         return;
     if (pair->connected == 1)
         client_stream_write(pair->stream, much, sizeof(much));

@@ -109,9 +109,9 @@ static void answered(void *context, const struct http_answer *answer)
     snprintf(seen->detail, sizeof(seen->detail), "%s", answer->detail);
     assert_true(answer->duration_ms >= 0);
     free(slot);
-    if (pair->to_cancel != NULL) {
+    if (pair->to_cancel != nullptr) {
         http_exchange_cancel(pair->to_cancel);
-        pair->to_cancel = NULL;
+        pair->to_cancel = nullptr;
     }
     if (--pair->waited_for == 0)
         net_loop_stop(pair->loop);
@@ -198,7 +198,7 @@ UNIT_TEST(request_does_not_start_if_libcurl_refuses_a_needed_option)
     const struct http_call request = request_to(&pair, 0, LIMIT_MS);
     for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++) {
         *refused_option() = options[i];
-        bool has_started = http_client_start(pair.client, &request) != NULL;
+        bool has_started = http_client_start(pair.client, &request) != nullptr;
         *refused_option() = 0;
         assert_false(has_started);
     }
@@ -249,7 +249,7 @@ UNIT_TEST(get_has_no_body)
     struct http_pair pair;
     pair_init(&pair);
     struct http_call request = request_to(&pair, 0, LIMIT_MS);
-    request.body = NULL;
+    request.body = nullptr;
     assert_non_null(http_client_start(pair.client, &request));
     net_loop_run(pair.loop);
     assert_string_equal(pair.method, "GET");
@@ -317,7 +317,7 @@ UNIT_TEST(nobody_there_is_refused_and_an_unknown_name_is_said)
     struct http_pair pair;
     pair_init(&pair);
     fake_http_free(pair.server);
-    pair.server = NULL;
+    pair.server = nullptr;
     assert_int_equal(ask(&pair, LIMIT_MS)->result, HTTP_REFUSED);
     // A label of 64 characters is invalid, so no name server is contacted.
     snprintf(pair.url, sizeof(pair.url), "http://x%063d/", 0);
@@ -352,13 +352,13 @@ int getaddrinfo(const char *host, const char *service, const struct addrinfo *hi
     if (strcmp(host, "daemon.test") != 0)
         return real.call(host, service, hints, result);
     // The hints may exclude a family of addresses.
-    *result = NULL;
-    for (size_t i = 0; i < 2 && addresses->texts[i] != NULL; i++) {
+    *result = nullptr;
+    for (size_t i = 0; i < 2 && addresses->texts[i] != nullptr; i++) {
         struct addrinfo *found;
         if (real.call(addresses->texts[i], service, hints, &found) == 0)
-            *(*result == NULL ? result : &(*result)->ai_next) = found;
+            *(*result == nullptr ? result : &(*result)->ai_next) = found;
     }
-    return *result != NULL ? 0 : EAI_NONAME;
+    return *result != nullptr ? 0 : EAI_NONAME;
 }
 
 UNIT_TEST(host_with_another_address_is_found_at_the_next_connection)
@@ -472,7 +472,7 @@ UNIT_TEST(connection_has_keep_alives_and_a_limit_for_their_answers)
     size_t found = 0;
     pair_init(&pair);
     assert_int_equal(ask(&pair, LIMIT_MS)->result, HTTP_OK);
-    unsigned long port = strtoul(strrchr(pair.url, ':') + 1, NULL, 10);
+    unsigned long port = strtoul(strrchr(pair.url, ':') + 1, nullptr, 10);
     for (int descriptor = 0; descriptor < 1024; descriptor++) {
         struct sockaddr_in peer = {};
         if (getpeername(descriptor, (struct sockaddr *)&peer, &(socklen_t){sizeof(peer)}) != 0 ||

@@ -19,9 +19,9 @@
 
 struct server {
     int listener;
-    const char *host;                           // NULL: 127.0.0.1
-    const char *recipient_answer, *text_answer; // NULL: accepted
-    const char *hello_answer;                   // NULL: offers PLAIN
+    const char *host;                           // nullptr: 127.0.0.1
+    const char *recipient_answer, *text_answer; // nullptr: accepted
+    const char *hello_answer;                   // nullptr: offers PLAIN
     bool has_starttls, has_no_account, ignores_quit;
     gnutls_certificate_credentials_t certificate;
     gnutls_session_t tls; // after STARTTLS
@@ -30,20 +30,20 @@ struct server {
 
 static const char *answer_to(const struct server *server, const char *line)
 {
-    if (strncmp(line, "EHLO", 4) == 0 && server->hello_answer != NULL)
+    if (strncmp(line, "EHLO", 4) == 0 && server->hello_answer != nullptr)
         return server->hello_answer;
     if (strncmp(line, "EHLO", 4) == 0)
-        return server->has_starttls && server->tls == NULL
+        return server->has_starttls && server->tls == nullptr
                    ? "250-test\r\n250-STARTTLS\r\n250 AUTH PLAIN"
                    : "250-test\r\n250 AUTH PLAIN";
     if (strncmp(line, "STARTTLS", 8) == 0)
         return "220 go on";
     if (strncmp(line, "AUTH", 4) == 0)
-        return strstr(line, "CRAM-MD5") != NULL ? "334 PDFAdGVzdD4=" : "334 ";
+        return strstr(line, "CRAM-MD5") != nullptr ? "334 PDFAdGVzdD4=" : "334 ";
     if (strcmp(line, "YW5h\r\n") == 0) // "ana", the first step of LOGIN
         return "334 ";
     if (strncmp(line, "RCPT", 4) == 0)
-        return server->recipient_answer != NULL ? server->recipient_answer : "250 ok";
+        return server->recipient_answer != nullptr ? server->recipient_answer : "250 ok";
     if (strncmp(line, "DATA", 4) == 0)
         return "354 go on";
     if (strncmp(line, "QUIT", 4) == 0)
@@ -56,8 +56,8 @@ static bool read_line(const struct server *server, int client, char line[256])
 {
     size_t size = 0;
     while (size < 255 && (size == 0 || line[size - 1] != '\n')) {
-        if ((server->tls != NULL ? gnutls_record_recv(server->tls, line + size, 1)
-                                 : recv(client, line + size, 1, 0)) != 1)
+        if ((server->tls != nullptr ? gnutls_record_recv(server->tls, line + size, 1)
+                                    : recv(client, line + size, 1, 0)) != 1)
             return false;
         size++;
     }
@@ -69,7 +69,7 @@ static void reply(const struct server *server, int client, const char *text)
 {
     char line[256];
     size_t size = (size_t)snprintf(line, sizeof(line), "%s\r\n", text);
-    if (server->tls != NULL)
+    if (server->tls != nullptr)
         gnutls_record_send(server->tls, line, size);
     else
         send(client, line, size, MSG_NOSIGNAL);
@@ -87,7 +87,7 @@ static bool start_tls(struct server *server, int client)
 static void talk(struct server *server, int client)
 {
     char line[256];
-    const char *text_answer = server->text_answer != NULL ? server->text_answer : "250 queued";
+    const char *text_answer = server->text_answer != nullptr ? server->text_answer : "250 queued";
     bool is_text = false;
     reply(server, client, "220 test");
     while (read_line(server, client, line)) {
@@ -107,9 +107,9 @@ static void talk(struct server *server, int client)
 static void *serve(void *context)
 {
     struct server *server = context;
-    for (int client; (client = accept(server->listener, NULL, NULL)) >= 0;)
+    for (int client; (client = accept(server->listener, nullptr, nullptr)) >= 0;)
         talk(server, client);
-    return NULL;
+    return nullptr;
 }
 
 static struct mail_answer send_to(struct server *server)
@@ -124,9 +124,9 @@ static struct mail_answer send_to(struct server *server)
     assert_int_equal(bind(server->listener, (struct sockaddr *)&address, size), 0);
     assert_int_equal(listen(server->listener, 1), 0);
     assert_int_equal(getsockname(server->listener, (struct sockaddr *)&address, &size), 0);
-    snprintf(url, sizeof(url), "smtp://%s:%u", server->host != NULL ? server->host : "127.0.0.1",
+    snprintf(url, sizeof(url), "smtp://%s:%u", server->host != nullptr ? server->host : "127.0.0.1",
              ntohs(address.sin_port));
-    assert_int_equal(pthread_create(&thread, NULL, serve, server), 0);
+    assert_int_equal(pthread_create(&thread, nullptr, serve, server), 0);
     const struct mail mail = {.url = url,
                               .user = server->has_no_account ? "" : "ana",
                               .password = "secret",
@@ -138,7 +138,7 @@ static struct mail_answer send_to(struct server *server)
                               .is_cancelled = &is_cancelled};
     struct mail_answer answer = mail_send(&mail);
     shutdown(server->listener, SHUT_RDWR);
-    pthread_join(thread, NULL);
+    pthread_join(thread, nullptr);
     close(server->listener);
     return answer;
 }
@@ -218,7 +218,7 @@ static gnutls_certificate_credentials_t make_certificate(time_t from, time_t unt
     gnutls_x509_crt_init(&own);
     gnutls_x509_crt_set_version(own, 3);
     gnutls_x509_crt_set_serial(own, "\1", 1);
-    gnutls_x509_crt_set_dn(own, "CN=attic", NULL);
+    gnutls_x509_crt_set_dn(own, "CN=attic", nullptr);
     gnutls_x509_crt_set_subject_alternative_name(own, GNUTLS_SAN_DNSNAME, "attic.localhost");
     gnutls_x509_crt_set_activation_time(own, from);
     gnutls_x509_crt_set_expiration_time(own, until);
@@ -262,7 +262,7 @@ static void assert_remedy(const char *host, time_t from, time_t until, const cha
     unsetenv("SSL_CERT_FILE");
     test_folder_remove(&folder);
     gnutls_certificate_free_credentials(server.certificate);
-    if (strstr(answer.text, remedy) == NULL)
+    if (strstr(answer.text, remedy) == nullptr)
         fail_msg("\"%s\" lacks \"%s\"", answer.text, remedy);
 }
 
@@ -270,7 +270,7 @@ UNIT_TEST(trusted_certificate_with_a_wrong_name_or_date_gets_its_remedy)
 {
     assert_remedy("mail.localhost", 1, NEVER, "; use a host name");
     assert_remedy("attic.localhost", 1, 2, "; check the clock");
-    assert_remedy("attic.localhost", net_wall_clock(NULL).ms / 1000 + 86400, NEVER,
+    assert_remedy("attic.localhost", net_wall_clock(nullptr).ms / 1000 + 86400, NEVER,
                   "; check the clock");
 }
 
@@ -283,7 +283,7 @@ static bool *is_minimal(void)
 // Replaces the function of libcurl. Fedora's libcurl-minimal has these protocols.
 curl_version_info_data *curl_version_info(CURLversion age)
 {
-    static const char *const protocols[] = {"file", "ftp", "ftps", "http", "https", NULL};
+    static const char *const protocols[] = {"file", "ftp", "ftps", "http", "https", nullptr};
     static curl_version_info_data minimal = {.protocols = protocols};
     curl_version_info_data *(*real)(CURLversion);
     void *found = dlsym(RTLD_NEXT, "curl_version_info");

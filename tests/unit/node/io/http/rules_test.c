@@ -60,7 +60,7 @@ static int open_server(void **state, const char *origin)
                                           .names = {"pool.example.org"},
                                           .names_count = 1,
                                           .origins = {origin},
-                                          .origins_count = origin == NULL ? 0 : 1,
+                                          .origins_count = origin == nullptr ? 0 : 1,
                                           .reply_size_max = 65536,
                                           .handler = on_request,
                                           .stream_opened = on_opened,
@@ -68,12 +68,12 @@ static int open_server(void **state, const char *origin)
                                           .context = fixture,
                                           .log = fixture->log};
     fixture->server = http_server_open(fixture->loop, &options, &error);
-    return fixture->server == NULL ? -1 : 0;
+    return fixture->server == nullptr ? -1 : 0;
 }
 
 static int set_up(void **state)
 {
-    return open_server(state, NULL);
+    return open_server(state, nullptr);
 }
 
 static int set_up_with_friend(void **state)
@@ -127,7 +127,7 @@ __attribute__((format(printf, 2, 3))) static void request(struct fixture *fixtur
 
 static bool has(const struct fixture *fixture, const char *text)
 {
-    return memmem(fixture->received, fixture->size, text, strlen(text)) != NULL;
+    return memmem(fixture->received, fixture->size, text, strlen(text)) != nullptr;
 }
 
 static void expect(struct fixture *fixture, const char *text)
@@ -330,7 +330,7 @@ UNIT_TEST(requests_may_come_byte_by_byte_or_many_at_once, set_up, tear_down)
     }
     expect_end(fixture);
     const char *at = fixture->received;
-    for (int i = 0; i <= 100 && at != NULL; i++) {
+    for (int i = 0; i <= 100 && at != nullptr; i++) {
         snprintf(text, sizeof(text), "[/%d 0]", i);
         at = strstr(at, text);
     }
@@ -399,7 +399,7 @@ UNIT_TEST(web_socket_gets_a_close_frame_when_the_server_stops, set_up, tear_down
     publish(fixture);
     expect(fixture, "[42]");
     http_server_close(fixture->server);
-    fixture->server = NULL;
+    fixture->server = nullptr;
     expect(fixture, "\x88\x02\x03\xe9");
     expect_end(fixture);
 }

@@ -17,7 +17,7 @@ static void on_request(void *, const struct http_request *, struct http_reply *r
 static struct tls_identity *make_identity(const char *path)
 {
     struct buffer pem = buffer_init(65536);
-    assert_true(tls_self_signed_write(NULL, &pem));
+    assert_true(tls_self_signed_write(nullptr, &pem));
     struct tls_identity *identity = tls_identity_parse(&pem);
     assert_non_null(identity);
     buffer_clear(&pem);

@@ -117,7 +117,7 @@ static int set_up(void **state)
     };
     fixture->server = http_server_open(fixture->loop, &options, &error);
     *state = fixture;
-    return fixture->server == NULL ? -1 : 0;
+    return fixture->server == nullptr ? -1 : 0;
 }
 
 static int tear_down(void **state)
@@ -154,7 +154,7 @@ static char *hear(struct fixture *fixture, int client, const char *wanted, size_
         *size += count > 0 ? (size_t)count : 0;
         if (count == 0 || (count < 0 && errno != EAGAIN))
             return text;
-        if (wanted != NULL && memmem(text, *size, wanted, strlen(wanted)) != NULL)
+        if (wanted != nullptr && memmem(text, *size, wanted, strlen(wanted)) != nullptr)
             return text;
         turn(fixture);
     }
@@ -164,7 +164,7 @@ static void assert_hears(struct fixture *fixture, int client, const char *wanted
 {
     size_t size;
     char *text = hear(fixture, client, wanted, &size);
-    if (memmem(text, size, wanted, strlen(wanted)) == NULL)
+    if (memmem(text, size, wanted, strlen(wanted)) == nullptr)
         fail_msg("\"%s\" is not in \"%.300s\"", wanted, text);
     free(text);
 }
@@ -172,7 +172,7 @@ static void assert_hears(struct fixture *fixture, int client, const char *wanted
 static void assert_ended(struct fixture *fixture, int client)
 {
     size_t size;
-    free(hear(fixture, client, NULL, &size));
+    free(hear(fixture, client, nullptr, &size));
     close(client);
 }
 
@@ -449,7 +449,7 @@ UNIT_TEST(broken_answer_ends_with_a_reset_because_old_clients_have_no_chunks, se
         assert_int_equal(send(client, request, strlen(request), 0), strlen(request));
         free(hear(fixture, client, "first", &size));
         http_server_send_part(fixture->server, fixture->ticket,
-                              is_whole ? http_body_new_part("last", 4) : NULL, true);
+                              is_whole ? http_body_new_part("last", 4) : nullptr, true);
         while ((count = recv(client, bytes, sizeof(bytes), MSG_DONTWAIT)) > 0 ||
                (count < 0 && errno == EAGAIN))
             turn(fixture);
@@ -565,7 +565,7 @@ UNIT_TEST(large_answer_is_whole_and_one_too_large_is_500, set_up, tear_down)
     size_t size;
     int client = dial(fixture);
     say(client, "GET /large HTTP/1.0\r\nHost: localhost\r\n\r\n");
-    char *text = hear(fixture, client, NULL, &size);
+    char *text = hear(fixture, client, nullptr, &size);
     char *body = memmem(text, size, "\r\n\r\n", 4);
     assert_non_null(body);
     assert_int_equal(size - (size_t)(body + 4 - text), LARGE_SIZE);
@@ -608,7 +608,7 @@ UNIT_TEST(flood_of_messages_reaches_the_reader_or_ends_it, set_up, tear_down)
     char wanted[32];
     size_t size;
     int client = open_stream(fixture);
-    struct http_message *message = NULL;
+    struct http_message *message = nullptr;
     for (unsigned number = 1; number <= 200000; number++) {
         http_message_unref(message);
         message = http_message_new("k", number, "1", 1);
@@ -618,9 +618,9 @@ UNIT_TEST(flood_of_messages_reaches_the_reader_or_ends_it, set_up, tear_down)
     snprintf(wanted, sizeof(wanted), "id: %u\n", 200000);
     char *text = hear(fixture, client, wanted, &size);
     unsigned number = 0;
-    for (char *at = text; (at = strstr(at, "id: ")) != NULL; at += 4) {
-        if (strchr(at, '\n') != NULL) // the last may be cut
-            assert_int_equal(strtoul(at + 4, NULL, 10), ++number);
+    for (char *at = text; (at = strstr(at, "id: ")) != nullptr; at += 4) {
+        if (strchr(at, '\n') != nullptr) // the last may be cut
+            assert_int_equal(strtoul(at + 4, nullptr, 10), ++number);
     }
     if (number < 200000)
         wait_closed(fixture, fixture->opened);
@@ -725,7 +725,7 @@ UNIT_TEST(closing_ends_streams_and_requests_under_way, set_up, tear_down)
     say(held, GET("/held"));
     turn(fixture);
     http_server_close(fixture->server);
-    fixture->server = NULL;
+    fixture->server = nullptr;
     assert_int_equal(fixture->closed, fixture->opened);
     assert_ended(fixture, stream);
     assert_ended(fixture, held);
@@ -760,7 +760,7 @@ UNIT_TEST(connection_reuses_descriptors_that_another_thread_has_closed, set_up, 
     const struct net_listen_options options = {.address = "127.0.0.1:0", .log = fixture->log};
     struct net_listener *first = net_listener_open(fixture->loop, &options, &error);
     struct net_listener *second = net_listener_open(fixture->loop, &options, &error);
-    assert_true(first != NULL && second != NULL);
+    assert_true(first != nullptr && second != nullptr);
     net_listener_close(first);
     net_listener_close(second);
     assert_int_equal(syscall(SYS_connect, client, &address, sizeof(address)), 0);

@@ -31,11 +31,11 @@ static struct silent_lookups *lookups(void)
 // reserved. NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name)
 int getaddrinfo(const char *host, const char *, const struct addrinfo *, struct addrinfo **result)
 {
-    *result = NULL;
+    *result = nullptr;
     if (strcmp(host, SILENT) != 0)
         return EAI_NONAME;
     sem_post(&lookups()->begun);
-    poll(NULL, 0, SILENCE_MS);
+    poll(nullptr, 0, SILENCE_MS);
     lookups()->ended_count++;
     return EAI_AGAIN;
 }
@@ -140,5 +140,5 @@ UNIT_TEST(mail_times_out)
 int main(void)
 {
     sem_init(&lookups()->begun, 0, 0);
-    return unit_run("tests", NULL);
+    return unit_run("tests", nullptr);
 }

@@ -48,7 +48,7 @@ static void insert_piece(struct seeded *rng, char text[TEXT_SIZE])
 static bool ask_curl(const char *text, CURLUPart part, char out[TEXT_SIZE])
 {
     CURLU *url = curl_url();
-    char *found = NULL;
+    char *found = nullptr;
     bool is_login = part == CURLUPART_USER || part == CURLUPART_PASSWORD;
     bool is_valid = curl_url_set(url, CURLUPART_URL, text, 0) == CURLUE_OK;
     bool has_part =

@@ -30,7 +30,7 @@ static unsigned read_all(const void *data, size_t size, struct buffer *answer)
     if (whole.out.size > 0)
         assert_memory_equal(whole.out.data, pieces.out.data, whole.out.size);
     buffer_clear(&pieces.out);
-    if (answer != NULL)
+    if (answer != nullptr)
         *answer = whole.out;
     else
         buffer_clear(&whole.out);
@@ -127,7 +127,7 @@ UNIT_TEST(frames_against_the_rules_end_it)
         {{0x01, 0x80, 0, 0, 0, 0, 0x01, 0x80, 0, 0, 0, 0}, 12, 1002}, // begins twice
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        unsigned code = read_all(cases[i].data, cases[i].size, NULL);
+        unsigned code = read_all(cases[i].data, cases[i].size, nullptr);
         if (code != cases[i].code)
             fail_msg("case %zu gives %u, not %u", i, code, cases[i].code);
     }

@@ -39,7 +39,8 @@ static size_t cores_with(const struct test_folder *root, const char *name, const
 {
     char path[TEST_PATH_SIZE];
     test_folder_file(root, name, path);
-    for (char *end = path + strlen(root->path); (end = strchr(end + 1, '/')) != NULL; *end = '/') {
+    for (char *end = path + strlen(root->path); (end = strchr(end + 1, '/')) != nullptr;
+         *end = '/') {
         *end = '\0';
         mkdir(path, 0700);
     }

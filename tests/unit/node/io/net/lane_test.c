@@ -69,11 +69,11 @@ static void done(void *context, void *data)
 {
     struct job *job = context;
     struct test *test = job->test;
-    assert_true(data == NULL || data == job);
-    job->done += data != NULL;
-    job->given_up += data == NULL;
+    assert_true(data == nullptr || data == job);
+    job->done += data != nullptr;
+    job->given_up += data == nullptr;
     job->rank = ++test->done_count;
-    if (test->after_done != NULL)
+    if (test->after_done != nullptr)
         test->after_done(test);
 }
 
@@ -241,7 +241,7 @@ UNIT_TEST(blocked_task_delays_neither_other_lanes_nor_the_end, set_up, tear_down
 static void free_lane(struct test *test)
 {
     assert_true(net_lane_free(test->lane, NET_LANE_FOREVER));
-    test->lane = NULL;
+    test->lane = nullptr;
 }
 
 UNIT_TEST(done_may_free_its_lane, set_up, tear_down)
@@ -277,7 +277,7 @@ static void *submit_without_done(void *data)
 {
     struct job *job = data;
     const struct net_task task = {.run = run, .free_data = free_job, .data = job};
-    return net_lane_submit(job->test->lane, &task) ? job : NULL;
+    return net_lane_submit(job->test->lane, &task) ? job : nullptr;
 }
 
 UNIT_TEST(any_thread_may_submit_a_task_without_done, set_up, tear_down)
@@ -286,9 +286,10 @@ UNIT_TEST(any_thread_may_submit_a_task_without_done, set_up, tear_down)
     pthread_t threads[JOBS_MAX];
     test->lane = net_lane_new(&(struct net_lane_options){.load_max = JOBS_MAX});
     for (size_t i = 0; i < JOBS_MAX; i++)
-        assert_int_equal(pthread_create(&threads[i], NULL, submit_without_done, &test->jobs[i]), 0);
+        assert_int_equal(pthread_create(&threads[i], nullptr, submit_without_done, &test->jobs[i]),
+                         0);
     for (size_t i = 0; i < JOBS_MAX; i++)
-        pthread_join(threads[i], NULL);
+        pthread_join(threads[i], nullptr);
     assert_true(net_lane_wait(test->lane, LONG_MS));
     for (size_t i = 0; i < JOBS_MAX; i++) {
         assert_true(test->jobs[i].has_run);

@@ -37,7 +37,7 @@ UNIT_TEST(each_family_has_a_listener_of_its_own_if_it_wants)
     assert_null(net_listener_open(pair.loop, &options, &error));
     options.is_ipv6_only = true;
     struct net_listener *v6 = net_listener_open(pair.loop, &options, &error);
-    if (v6 == NULL)
+    if (v6 == nullptr)
         assert_non_null(strstr(error.text, "no IPv6")); // of this machine, then
     net_listener_close(v6);
     tcp_pair_clear(&pair);
@@ -147,8 +147,8 @@ UNIT_TEST(errors_of_listening_say_what_to_do)
                                                    .context = &pair,
                                                    .log = pair.log};
         assert_null(net_listener_open(pair.loop, &options, &error));
-        if (strstr(error.text, cases[i].part) == NULL ||
-            strstr(error.text, cases[i].address) == NULL)
+        if (strstr(error.text, cases[i].part) == nullptr ||
+            strstr(error.text, cases[i].address) == nullptr)
             fail_msg("%s: %s", cases[i].address, error.text);
     }
     tcp_pair_clear(&pair);
@@ -368,11 +368,11 @@ static uint16_t connect_from_listener(struct tcp_pair *pair, const struct net_li
                                       const char *host)
 {
     struct error error;
-    const struct net_listen_options other = {.address = strchr(host, ':') != NULL ? "[::1]:0"
-                                                                                  : "127.0.0.1:0",
-                                             .accepted = tcp_pair_accept,
-                                             .context = pair,
-                                             .log = pair->log};
+    const struct net_listen_options other = {
+        .address = strchr(host, ':') != nullptr ? "[::1]:0" : "127.0.0.1:0",
+        .accepted = tcp_pair_accept,
+        .context = pair,
+        .log = pair->log};
     struct net_listener *called = net_listener_open(pair->loop, &other, &error);
     assert_non_null(called);
     const struct net_connect_options options = {
@@ -422,7 +422,7 @@ UNIT_TEST(ipv6_connection_leaves_from_the_listening_port)
                                                .context = &pair,
                                                .log = pair.log};
     struct net_listener *ipv6 = net_listener_open(pair.loop, &options, &error);
-    if (ipv6 == NULL) { // this machine has no IPv6
+    if (ipv6 == nullptr) { // this machine has no IPv6
         tcp_pair_clear(&pair);
         skip();
     }

@@ -24,7 +24,7 @@ static uint64_t field_of(const char *line, const char *name)
 {
     const char *at = strstr(line, name);
     assert_non_null(at);
-    return strtoull(at + strlen(name), NULL, 10);
+    return strtoull(at + strlen(name), nullptr, 10);
 }
 
 // Reads numbered lines up to `count` in order. If some are missing, a line must report their
@@ -35,7 +35,7 @@ static uint64_t read_lines(FILE *reader, uint64_t count)
     uint64_t dropped = 0;
     for (uint64_t next = 0; next < count;) {
         assert_non_null(fgets(line, sizeof(line), reader));
-        if (strstr(line, "log lines dropped") == NULL) {
+        if (strstr(line, "log lines dropped") == nullptr) {
             assert_int_equal(field_of(line, "number="), next);
             next++;
             continue;

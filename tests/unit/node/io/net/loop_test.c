@@ -151,7 +151,7 @@ static void start_others(void *context, struct now now)
         net_timer_start(trace->timers[i], now.mono);
     net_timer_stop(trace->timers[0]);
     net_timer_free(trace->timers[1]);
-    trace->timers[1] = NULL;
+    trace->timers[1] = nullptr;
 }
 
 UNIT_TEST(timers_started_for_now_can_be_stopped_and_freed)
@@ -199,7 +199,7 @@ static void *ring_from_thread(void *context)
     struct bell *bell = context;
     for (int i = 0; i < 100; i++)
         net_wake_send(bell->wake);
-    return NULL;
+    return nullptr;
 }
 
 static void on_bell(void *context)
@@ -229,9 +229,9 @@ UNIT_TEST(another_thread_wakes_the_loop)
     struct bell bell = {.loop = net_loop_new()};
     pthread_t thread;
     bell.wake = net_wake_new(bell.loop, on_bell, &bell);
-    assert_int_equal(pthread_create(&thread, NULL, ring_from_thread, &bell), 0);
+    assert_int_equal(pthread_create(&thread, nullptr, ring_from_thread, &bell), 0);
     net_loop_run(bell.loop);
-    pthread_join(thread, NULL);
+    pthread_join(thread, nullptr);
     assert_true(bell.rung >= 1 && bell.rung <= 100);
     net_wake_free(bell.wake);
     net_loop_free(bell.loop);
@@ -264,8 +264,8 @@ static void raise_first(void *, struct now)
 UNIT_TEST(signals_come_as_calls_on_the_loop)
 {
     struct caught caught = {.loop = net_loop_new()};
-    struct net_timer *timer = net_timer_new(caught.loop, raise_first, NULL);
-    struct net_timer *keep = net_timer_new(caught.loop, fire_last, NULL);
+    struct net_timer *timer = net_timer_new(caught.loop, raise_first, nullptr);
+    struct net_timer *keep = net_timer_new(caught.loop, fire_last, nullptr);
     net_timer_start(keep, after(caught.loop, 60000));
     assert_true(net_loop_catch_signals(caught.loop, on_signal, &caught));
     net_timer_start(timer, after(caught.loop, 0));
@@ -296,7 +296,7 @@ UNIT_TEST(system_randomness_differs_from_call_to_call)
 UNIT_TEST(wall_clock_is_after_2020_and_now_agrees_with_it)
 {
     struct net_loop *loop = net_loop_new();
-    int64_t wall_ms = net_wall_clock(NULL).ms;
+    int64_t wall_ms = net_wall_clock(nullptr).ms;
     int64_t now_ms = net_loop_now(loop).wall.ms;
     assert_true(wall_ms > 1577836800000);
     assert_true(now_ms - wall_ms < 1000 && wall_ms - now_ms < 1000);
@@ -307,8 +307,8 @@ UNIT_TEST(renewed_clocks_are_of_the_same_moment)
 {
     struct net_loop *loop = net_loop_new();
     net_loop_renew_now(loop);
-    int64_t renewed_ms = net_wall_clock(NULL).ms;
-    while (net_wall_clock(NULL).ms == renewed_ms)
+    int64_t renewed_ms = net_wall_clock(nullptr).ms;
+    while (net_wall_clock(nullptr).ms == renewed_ms)
         continue; // work of at most a millisecond
     assert_true(net_loop_now(loop).wall.ms <= renewed_ms);
     net_loop_free(loop);

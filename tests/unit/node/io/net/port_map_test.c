@@ -40,7 +40,7 @@ struct home_network {
     bool is_disconnected; // from the internet
     bool is_hanging;
     bool vanishes;       // with the next mapping, before any check can connect
-    const char *outside; // its address; NULL: it refuses the request
+    const char *outside; // its address; nullptr: it refuses the request
     unsigned stop_when_added, stop_when_removed, stop_when_checked;
     // Recorded events
     int mapped_count, failed_count;
@@ -92,7 +92,7 @@ static unsigned number_in(const char *body, const char *name)
     snprintf(tag, sizeof(tag), "<%s>", name);
     const char *at = strstr(body, tag);
     assert_non_null(at);
-    return (unsigned)strtoul(at + strlen(tag), NULL, 10);
+    return (unsigned)strtoul(at + strlen(tag), nullptr, 10);
 }
 
 static struct mapping mapping_of(const char *body)
@@ -111,7 +111,7 @@ static struct mapping *find(struct home_network *home, const char *body)
         if (at->outside == wanted.outside && strcmp(at->protocol, wanted.protocol) == 0)
             return at;
     }
-    return NULL;
+    return nullptr;
 }
 
 static void add(struct home_network *home, struct fake_http_exchange *exchange, const char *body)
@@ -123,7 +123,7 @@ static void add(struct home_network *home, struct fake_http_exchange *exchange, 
     mapping.client = "127.0.0.1";
     mapping.description = ""; // not every router keeps it
     struct mapping *present = find(home, body);
-    if (present != NULL &&
+    if (present != nullptr &&
         (home->refuses_renewals || strcmp(present->client, mapping.client) != 0)) {
         refuse(exchange, 718);
         return;
@@ -134,7 +134,7 @@ static void add(struct home_network *home, struct fake_http_exchange *exchange, 
     }
     assert_non_null(strstr(body, "<NewInternalClient>127.0.0.1<"));
     assert_true(home->mappings_count < MAPPINGS_MAX);
-    *(present != NULL ? present : &home->mappings[home->mappings_count++]) = mapping;
+    *(present != nullptr ? present : &home->mappings[home->mappings_count++]) = mapping;
     home->added_count++;
     answer(exchange, "AddPortMapping", "");
     if (home->added_count == home->stop_when_added)
@@ -145,7 +145,7 @@ static void take_away(struct home_network *home, struct fake_http_exchange *exch
                       const char *body)
 {
     struct mapping *mapping = find(home, body);
-    if (mapping != NULL) {
+    if (mapping != nullptr) {
         *mapping = home->mappings[--home->mappings_count];
         home->removed_count++;
     }
@@ -159,7 +159,7 @@ static void look_up(struct home_network *home, struct fake_http_exchange *exchan
 {
     const struct mapping *mapping = find(home, body);
     char entry[256];
-    if (mapping == NULL) {
+    if (mapping == nullptr) {
         refuse(exchange, 714);
         return;
     }
@@ -178,7 +178,7 @@ static void on_request(void *context, struct fake_http_exchange *exchange,
     struct home_network *home = context;
     char address[128];
     snprintf(address, sizeof(address), "<NewExternalIPAddress>%s</NewExternalIPAddress>",
-             home->outside != NULL ? home->outside : "");
+             home->outside != nullptr ? home->outside : "");
     if (home->is_hanging) {
         fake_http_misbehave(exchange, FAULT_HANG);
         net_loop_stop(home->loop);
@@ -186,20 +186,20 @@ static void on_request(void *context, struct fake_http_exchange *exchange,
         fake_http_answer(exchange, 200, television, sizeof(television) - 1);
     else if (strcmp(request->method, "GET") == 0)
         fake_http_answer(exchange, 200, description, sizeof(description) - 1);
-    else if (strstr(request->body, "GetStatusInfo") != NULL)
+    else if (strstr(request->body, "GetStatusInfo") != nullptr)
         answer(exchange, "GetStatusInfo",
                home->is_disconnected
                    ? "<NewConnectionStatus>Disconnected</NewConnectionStatus><NewUptime>0"
                      "</NewUptime><NewLastConnectionError>none</NewLastConnectionError>"
                    : "<NewConnectionStatus>Connected</NewConnectionStatus><NewUptime>9"
                      "</NewUptime><NewLastConnectionError>none</NewLastConnectionError>");
-    else if (strstr(request->body, "GetExternalIPAddress") != NULL && home->outside != NULL)
+    else if (strstr(request->body, "GetExternalIPAddress") != nullptr && home->outside != nullptr)
         answer(exchange, "GetExternalIPAddress", address);
-    else if (strstr(request->body, "AddPortMapping") != NULL)
+    else if (strstr(request->body, "AddPortMapping") != nullptr)
         add(home, exchange, request->body);
-    else if (strstr(request->body, "DeletePortMapping") != NULL)
+    else if (strstr(request->body, "DeletePortMapping") != nullptr)
         take_away(home, exchange, request->body);
-    else if (strstr(request->body, "GetSpecificPortMappingEntry") != NULL)
+    else if (strstr(request->body, "GetSpecificPortMappingEntry") != nullptr)
         look_up(home, exchange, request->body);
     else
         refuse(exchange, 401);
@@ -212,7 +212,7 @@ static void on_mapped(void *context, const struct net_address *outside)
     home->told = *outside;
     if (home->vanishes) {
         fake_http_free(home->router);
-        home->router = NULL;
+        home->router = nullptr;
     }
     if (home->stop_when_added == 0)
         net_loop_stop(home->loop);
@@ -462,7 +462,7 @@ UNIT_TEST(router_without_a_connection_is_said, set_up, tear_down)
 
 UNIT_TEST(router_with_an_address_that_is_none_is_said, set_up, tear_down)
 {
-    static const char *const addresses[] = {"300.1.2.3", "2001:db8::1", NULL};
+    static const char *const addresses[] = {"300.1.2.3", "2001:db8::1", nullptr};
     struct home_network *home = *state;
     home->check_ms = 1;
     home->outside = addresses[0];
@@ -497,7 +497,7 @@ UNIT_TEST(router_that_is_not_there_is_said, set_up, tear_down)
 {
     struct home_network *home = *state;
     fake_http_free(home->router);
-    home->router = NULL;
+    home->router = nullptr;
     begin(home, 0);
     run_until_stopped(home);
     assert_int_equal(home->failed_count, 1);
@@ -513,7 +513,7 @@ UNIT_TEST(nobody_waits_for_a_router_that_hangs, set_up, tear_down)
     // The thread waits for the answer to its first request for some time.
     net_port_map_stop(home->map);
     net_port_map_free(home->map);
-    home->map = NULL;
+    home->map = nullptr;
     assert_int_equal(home->mapped_count, 0);
 }
 

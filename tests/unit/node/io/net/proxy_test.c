@@ -196,8 +196,8 @@ UNIT_TEST(loop_with_a_proxy_has_no_datagrams_and_no_look_ups, scripted_proxy_set
     struct scripted_proxy *proxy = *state;
     struct error error;
     scripted_proxy_use(proxy, HERE);
-    assert_null(net_udp_open(proxy->loop, "127.0.0.1:0", NULL, NULL, &error));
-    assert_null(net_resolve_begin(proxy->loop, "localhost", 1, NULL, NULL));
+    assert_null(net_udp_open(proxy->loop, "127.0.0.1:0", nullptr, nullptr, &error));
+    assert_null(net_resolve_begin(proxy->loop, "localhost", 1, nullptr, nullptr));
 }
 
 // last: it replaces the clock
@@ -231,7 +231,7 @@ UNIT_TEST(failure_is_that_of_the_proxy_or_of_the_target, scripted_proxy_set_up,
         net_loop_renew_now(proxy->loop);
         int64_t start_ms = net_loop_now(proxy->loop).mono.ms;
         struct owner owner = dial(proxy, cases[i].script);
-        if (strstr(owner.reason, cases[i].reason) == NULL)
+        if (strstr(owner.reason, cases[i].reason) == nullptr)
             fail_msg("case %zu: %s", i, owner.reason);
         assert_int_equal(owner.connected, 0);
         assert_int_equal(view_of(proxy)->state, cases[i].state);

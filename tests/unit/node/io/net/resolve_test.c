@@ -88,7 +88,7 @@ UNIT_TEST(what_cannot_be_a_name_is_refused)
     char name[300];
     memset(name, 'a', sizeof(name));
     name[sizeof(name) - 1] = '\0';
-    assert_null(net_resolve_begin(loop, name, 1, on_resolved, NULL));
+    assert_null(net_resolve_begin(loop, name, 1, on_resolved, nullptr));
     net_loop_free(loop);
 }
 

@@ -11,7 +11,7 @@ static void send_more(void *context, struct now now)
 {
     struct scripted_proxy *proxy = context;
     size_t size = proxy->is_slow ? 1 : proxy->unsent.size;
-    if (proxy->connection == NULL)
+    if (proxy->connection == nullptr)
         return;
     net_connection_write(proxy->connection, proxy->unsent.data, size);
     proxy->unsent = (struct bytes_view){proxy->unsent.data + size, proxy->unsent.size - size};
@@ -30,7 +30,7 @@ static void on_received(void *context, struct net_connection *connection, const 
     size_t room = sizeof(proxy->messages[n].bytes);
     proxy->messages[n].size = size < room ? size : room;
     memcpy(proxy->messages[n].bytes, data, proxy->messages[n].size);
-    if (proxy->script.answers[n].data == NULL)
+    if (proxy->script.answers[n].data == nullptr)
         return;
     proxy->unsent = proxy->script.answers[n];
     if (proxy->unsent.size > 0)
@@ -43,7 +43,7 @@ static void on_closed(void *context, struct net_connection *connection, const ch
 {
     struct scripted_proxy *proxy = context;
     if (connection == proxy->connection)
-        proxy->connection = NULL;
+        proxy->connection = nullptr;
 }
 
 static void on_accepted(void *context, struct net_connection *connection)
@@ -69,7 +69,7 @@ int scripted_proxy_set_up(void **state)
         .address = "127.0.0.1:0", .accepted = on_accepted, .context = proxy, .log = proxy->log};
     proxy->listener = net_listener_open(proxy->loop, &options, &error);
     *state = proxy;
-    if (proxy->listener == NULL)
+    if (proxy->listener == nullptr)
         return 1;
     proxy->port = net_listener_port(proxy->listener);
     return 0;
@@ -95,7 +95,7 @@ void scripted_proxy_use(struct scripted_proxy *proxy, const char *start)
 
 void scripted_proxy_stop(struct scripted_proxy *proxy)
 {
-    if (proxy->listener != NULL)
+    if (proxy->listener != nullptr)
         net_listener_close(proxy->listener);
-    proxy->listener = NULL;
+    proxy->listener = nullptr;
 }

@@ -66,12 +66,12 @@ UNIT_TEST(sockets_that_are_not_wanted_any_more_are_closed)
 static int run_successor(struct net_predecessor *predecessor)
 {
     fputs("a warning\n", stderr);
-    if (getenv(HAS_STARTED) != NULL)
+    if (getenv(HAS_STARTED) != nullptr)
         net_predecessor_share_errors(predecessor);
-    if (getenv(HAS_REPLACED) != NULL)
+    if (getenv(HAS_REPLACED) != nullptr)
         net_predecessor_replace(predecessor);
     struct net_message message = {.files_count = 0};
-    int file = (int)strtol(getenv(LIBRARY_FILE), NULL, 10);
+    int file = (int)strtol(getenv(LIBRARY_FILE), nullptr, 10);
     snprintf(message.text, sizeof(message.text), "%s",
              fcntl(file, F_GETFD) < 0 ? "closed" : "open");
     struct pollfd end = {.fd = predecessor->socket}; // reports the end of the test only
@@ -127,7 +127,7 @@ UNIT_TEST(successor_under_a_service_manager_is_no_child_and_can_be_ended)
     assert_true(net_successor_start(&successor, lock, lock));
     unsetenv("NOTIFY_SOCKET");
     assert_int_equal(net_message_receive(successor.socket, 60000, &message), NET_MESSAGE_ARRIVED);
-    assert_int_equal(waitpid(successor.pid, NULL, WNOHANG), -1);
+    assert_int_equal(waitpid(successor.pid, nullptr, WNOHANG), -1);
     int socket = dup(successor.socket); // so that only a signal can end the successor
     struct buffer errors = buffer_init(1 << 16);
     net_successor_end(&successor, &errors);
@@ -172,7 +172,7 @@ static long read_oom_score(int pid)
     assert_non_null(file);
     assert_non_null(fgets(text, sizeof(text), file));
     fclose(file);
-    return strtol(text, NULL, 10);
+    return strtol(text, nullptr, 10);
 }
 
 static long oom_score_of_successor(void)
@@ -213,5 +213,5 @@ int main(void)
     struct net_predecessor predecessor;
     if (net_predecessor_find(&predecessor))
         return run_successor(&predecessor);
-    return unit_run("tests", NULL);
+    return unit_run("tests", nullptr);
 }

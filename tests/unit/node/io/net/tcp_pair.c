@@ -60,7 +60,7 @@ void tcp_pair_accept(void *context, struct net_connection *connection)
     }
     pair->server.connection = connection;
     net_connection_begin(connection,
-                         pair->server_events != NULL ? pair->server_events : &side_events,
+                         pair->server_events != nullptr ? pair->server_events : &side_events,
                          &pair->server);
 }
 
@@ -79,7 +79,7 @@ void tcp_pair_init(struct tcp_pair *pair, const char *address, size_t connection
                                                .context = pair,
                                                .log = pair->log};
     pair->listener = net_listener_open(pair->loop, &options, &error);
-    if (pair->listener == NULL)
+    if (pair->listener == nullptr)
         fail_msg("%s", error.text);
 }
 

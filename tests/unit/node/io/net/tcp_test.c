@@ -82,7 +82,7 @@ UNIT_TEST(refused_connection_is_told_as_closed)
     tcp_pair_init(&pair, "127.0.0.1:0", 0);
     uint16_t port = net_listener_port(pair.listener);
     net_listener_close(pair.listener);
-    pair.listener = NULL;
+    pair.listener = nullptr;
     tcp_pair_run_for(&pair, 1);
     pair.stop_when_closed = &pair.client;
     tcp_pair_connect(&pair, "127.0.0.1", port);

@@ -19,7 +19,7 @@
 struct client {
     uint16_t port;
     const char *priorities;
-    const char *host;      // for SNI; NULL: none
+    const char *host;      // for SNI; nullptr: none
     const char *text;      // sent right after the handshake
     size_t wanted;         // bytes to read; 0: until the end
     size_t step;           // bytes of one send; 0: all
@@ -73,7 +73,7 @@ static void talk(struct client *client, gnutls_session_t session)
         gnutls_alert_send_appropriate(session, client->result);
         return;
     }
-    if (client->text != NULL)
+    if (client->text != nullptr)
         gnutls_record_send(session, client->text, strlen(client->text));
     do {
         client->last = gnutls_record_recv(session, client->bytes + client->size,
@@ -100,13 +100,13 @@ static void *run_client(void *context)
     gnutls_certificate_credentials_t trust;
     gnutls_certificate_allocate_credentials(&trust);
     gnutls_init(&session, GNUTLS_CLIENT);
-    gnutls_priority_set_direct(session, client->priorities, NULL);
+    gnutls_priority_set_direct(session, client->priorities, nullptr);
     gnutls_credentials_set(session, GNUTLS_CRD_CERTIFICATE, trust);
-    if (client->host != NULL)
+    if (client->host != nullptr)
         gnutls_server_name_set(session, GNUTLS_NAME_DNS, client->host, strlen(client->host));
     if (client->is_checking)
         gnutls_session_set_verify_cert(session, client->host, 0);
-    if (client->ticket.data != NULL)
+    if (client->ticket.data != nullptr)
         gnutls_session_set_data(session, client->ticket.data, client->ticket.size);
     gnutls_transport_set_int(session, descriptor);
     if (client->step == 1)
@@ -115,7 +115,7 @@ static void *run_client(void *context)
     gnutls_deinit(session);
     gnutls_certificate_free_credentials(trust);
     close(descriptor);
-    return NULL;
+    return nullptr;
 }
 
 static void on_refused(void *context, const struct net_connection *, enum tls_refusal refusal,
@@ -171,7 +171,7 @@ static struct tls_pair *open_pair(receive *received)
     assert_non_null(pair);
     tcp_pair_init(&pair->tcp, "127.0.0.1:0", 0);
     struct buffer pem = buffer_init(65536);
-    assert_true(tls_self_signed_write(NULL, &pem));
+    assert_true(tls_self_signed_write(nullptr, &pem));
     pair->identity = tls_identity_parse(&pem);
     assert_non_null(pair->identity);
     buffer_clear(&pem);
@@ -198,9 +198,9 @@ static void run(struct tls_pair *pair, struct client *client)
     pthread_t thread;
     client->port = net_listener_port(pair->tcp.listener);
     client->size = 0;
-    assert_int_equal(pthread_create(&thread, NULL, run_client, client), 0);
+    assert_int_equal(pthread_create(&thread, nullptr, run_client, client), 0);
     net_loop_run(pair->tcp.loop);
-    pthread_join(thread, NULL);
+    pthread_join(thread, nullptr);
 }
 
 static struct client *client_new(const char *priorities)
@@ -226,7 +226,7 @@ UNIT_TEST(both_versions_work_with_and_without_server_name)
     for (size_t i = 0; i < 2 * sizeof(versions) / sizeof(versions[0]); i++) {
         struct tls_pair *pair = open_pair(echo);
         struct client *client = client_new(versions[i / 2]);
-        client->host = i % 2 == 0 ? "pool.example.org" : NULL;
+        client->host = i % 2 == 0 ? "pool.example.org" : nullptr;
         client->step = i % 2; // 1: the handshake arrives in single bytes
         run(pair, client);
         assert_int_equal(client->result, 0);

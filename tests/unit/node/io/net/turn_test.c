@@ -27,9 +27,9 @@ static struct net_pause on_batch_ended(void *context)
 {
     struct crowd *crowd = context;
     crowd->batches++;
-    if (crowd->unanswered != NULL)
+    if (crowd->unanswered != nullptr)
         net_connection_write(crowd->unanswered, "!", 1);
-    crowd->unanswered = NULL;
+    crowd->unanswered = nullptr;
     return crowd->pause;
 }
 

@@ -71,7 +71,7 @@ static struct net_udp *open_udp(struct receiver *receiver, const char *address)
 {
     struct error error = {};
     struct net_udp *udp = net_udp_open(receiver->loop, address, on_received, receiver, &error);
-    if (udp == NULL)
+    if (udp == nullptr)
         fail_msg("%s", error.text);
     return udp;
 }
@@ -122,7 +122,7 @@ UNIT_TEST(both_families_have_the_same_port, set_up, tear_down)
     struct error error;
     snprintf(address, sizeof(address), "[::]:%u", (unsigned)test_loop_udp_port(receiver->loop, v4));
     struct net_udp *v6 = net_udp_open(receiver->loop, address, on_received, receiver, &error);
-    if (v6 == NULL) { // only where the machine has no IPv6
+    if (v6 == nullptr) { // only where the machine has no IPv6
         assert_non_null(strstr(error.text, "no IPv6"));
         net_udp_close(v4);
         skip();

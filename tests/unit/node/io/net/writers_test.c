@@ -26,7 +26,7 @@ enum scheduling { WRITERS_RUN, WRITERS_NEVER_RUN, WRITERS_FAIL_TO_START };
 
 // Each byte of a stream follows from its miner and its position.
 struct miner {
-    struct net_connection *connection; // NULL after `closed`
+    struct net_connection *connection; // nullptr after `closed`
     int socket;                        // the miner's end
     uint64_t number;
     size_t written, read;
@@ -87,7 +87,7 @@ bool __wrap_thread_start(pthread_t *thread, void *(*run)(void *), void *context)
 {
     struct farm *farm = the_farm();
     farm->starts++;
-    if (farm->scheduling == WRITERS_NEVER_RUN && farm->run_writer == NULL)
+    if (farm->scheduling == WRITERS_NEVER_RUN && farm->run_writer == nullptr)
         farm->run_writer = run;
     return farm->scheduling != WRITERS_FAIL_TO_START &&
            __real_thread_start(thread, farm->scheduling == WRITERS_RUN ? run : run_after_test,
@@ -142,7 +142,7 @@ static void on_closed(void *context, struct net_connection *connection, const ch
 {
     struct miner *miner = context;
     if (miner->connection == connection)
-        miner->connection = NULL;
+        miner->connection = nullptr;
 }
 
 static void join(struct farm *farm, struct miner *miner)

@@ -55,7 +55,7 @@ UNIT_TEST(ids_of_the_built_in_pools_never_change)
 
 UNIT_TEST(unknown_name_lists_all_names)
 {
-    for (size_t i = 0; pool_built_in_name(i) != NULL; i++)
+    for (size_t i = 0; pool_built_in_name(i) != nullptr; i++)
         assert_refused("dogecoin", pool_built_in_name(i));
 }
 
@@ -95,7 +95,7 @@ int main(void)
     const struct test_folder folder = test_folder_new();
     if (chdir(folder.path) != 0)
         return 1;
-    int failed = unit_run("tests", NULL);
+    int failed = unit_run("tests", nullptr);
     test_folder_remove(&folder);
     return failed;
 }

@@ -399,7 +399,7 @@ UNIT_TEST(count_of_transactions_must_fit_the_bytes)
 {
     struct scene scene;
     scene_open(&scene, 2, false);
-    const struct chain_block none = {COIN_OWN, NULL, 0};
+    const struct chain_block none = {COIN_OWN, nullptr, 0};
     assert_int_equal(scene.node.table.check_block(scene.node.port, &scene.id, &none),
                      CHAIN_COPY_WRONG);
     scene.block[HEADER_SIZE] = 0;

@@ -165,7 +165,7 @@ UNIT_TEST(deep_fork_of_a_borrower_needs_the_best_header)
         pair.sync.clock_s = pair.clock_s;
         const struct header_chain *headers = sharechain_headers(pair.b.chain);
         chain_port_set_daemon_tip(pair.b.port, &header_chain_best(headers)->parent->id);
-        chain_port_set_daemon_tip(pair.b.port, NULL);
+        chain_port_set_daemon_tip(pair.b.port, nullptr);
         assert_int_equal(sharechain_coin_height(pair.b.chain), header_chain_best(headers)->height);
         assert_int_equal(port_sync_run(&pair.sync), block_links > growth.block_links);
         pair_close(&pair);
@@ -193,7 +193,7 @@ static enum verdict give_with(struct port_node *node, const struct made_share *m
         .source = SOURCE,
         .bytes = made->bytes,
         .size = made->size,
-        .body = with_body ? made->body : NULL,
+        .body = with_body ? made->body : nullptr,
         .body_size = with_body ? made->body_size : 0,
     };
     return node->table.add_share(node->table.context, &arrival, port_now(clock_s));

@@ -62,7 +62,7 @@ void port_pool_for_pruning(struct pool *pool, void **state)
 static void on_share(void *context, const struct new_share *news)
 {
     struct port_node *node = context;
-    if (news->body != NULL)
+    if (news->body != nullptr)
         node->told_links++;
     else
         node->told_shares++;
@@ -83,7 +83,8 @@ static void on_log(void *context, enum log_level, const char *line, size_t size)
     struct port_node *node = context;
     char text[256];
     snprintf(text, sizeof(text), "%.*s", (int)size, line);
-    node->damage_reports += strstr(text, "damaged") != NULL || strstr(text, "is missing") != NULL;
+    node->damage_reports +=
+        strstr(text, "damaged") != nullptr || strstr(text, "is missing") != nullptr;
 }
 
 static struct wall_time no_time(void *)
@@ -138,7 +139,7 @@ uint32_t port_node_height(const struct port_node *node)
 size_t port_node_entries(const struct port_node *node, enum store_table table)
 {
     size_t count = 0;
-    raw_each(node->store, table, NULL, 0, count_entry, &count);
+    raw_each(node->store, table, nullptr, 0, count_entry, &count);
     return count;
 }
 
@@ -201,7 +202,7 @@ static void mine_share(struct port_node *node, enum maker_want want,
         .want = want,
         .salt = env_random_u64(&node->env),
     };
-    if (sharechain_pool(node->chain)->aux_chain != NULL) {
+    if (sharechain_pool(node->chain)->aux_chain != nullptr) {
         spec.aux_script = any_aux_script(node);
         spec.is_early = spec.salt % 2 == 0;
     }
@@ -245,7 +246,7 @@ void port_node_fill(struct port_node *node, uint32_t height, int64_t *clock_s)
 
 void port_node_give_headers(struct port_node *node, const struct port_node *from)
 {
-    raw_each(from->store, STORE_HEADERS, NULL, 0, give_header, node->chain);
+    raw_each(from->store, STORE_HEADERS, nullptr, 0, give_header, node->chain);
 }
 
 void port_node_give_daemon(struct port_node *node, const struct port_node *from)
@@ -348,7 +349,7 @@ void port_assert_equal(struct port_node *a, struct port_node *b)
     assert_int_equal(sharechain_window(a->chain, &tip_a.id, &window_a),
                      sharechain_window(b->chain, &tip_a.id, &window_b));
     assert_memory_equal(&window_a, &window_b, sizeof(window_a));
-    bool has_aux = sharechain_pool(a->chain)->aux_chain != NULL;
+    bool has_aux = sharechain_pool(a->chain)->aux_chain != nullptr;
     for (enum coin coin = COIN_OWN; coin <= (has_aux ? COIN_AUX : COIN_OWN); coin++) {
         assert_equal_weights(a, b, coin);
         if (tip_a.height > 0)
@@ -382,5 +383,5 @@ void port_assert_clean(struct port_node *node, int64_t clock_s)
         assert_in_range(old, root > 0, height - root + (root > 0));
     else
         assert_in_range(old, 2 * root, 2 * height);
-    raw_each(node->store, STORE_META, NULL, 0, refuse_proof_mark, NULL);
+    raw_each(node->store, STORE_META, nullptr, 0, refuse_proof_mark, nullptr);
 }

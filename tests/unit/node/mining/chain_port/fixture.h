@@ -14,7 +14,7 @@
     UNIT_CASES(name, IN_VERSION(name, 1), IN_VERSION(name, 2), IN_VERSION(name, 3))
 #define IN_VERSION(test, version)                                                                  \
     {                                                                                              \
-        #test " (version " #version ")", test, NULL, NULL, &(uint8_t)                              \
+        #test " (version " #version ")", test, nullptr, nullptr, &(uint8_t)                        \
         {                                                                                          \
             version                                                                                \
         }                                                                                          \
@@ -91,12 +91,12 @@ void port_node_give_daemon(struct port_node *node, const struct port_node *from)
 struct port_sync {
     struct port_node *from;
     struct port_node *to;
-    struct port_node *second; // another peer, with the next number; NULL: none
+    struct port_node *second; // another peer, with the next number; nullptr: none
     uint32_t source;          // the peer number of `from` at `to`; 0 selects 1
     int64_t clock_s;          // time of the beginning
     uint32_t links_max;       // stops after this many links; 0: all
     int64_t answer_ms[2];     // the time that an answer of each peer takes
-    // Called for each share that a peer sends; may change it. NULL: none.
+    // Called for each share that a peer sends; may change it. nullptr: none.
     void (*meddle)(void *context, uint8_t *share, size_t size);
     void *context;
     size_t answering;              // during `meddle`: 0 for `from`, 1 for `second`

@@ -401,7 +401,7 @@ UNIT_TEST(share_on_a_header_that_is_late_is_judged_when_the_disk_answers)
     assert_false(scene.node.table.is_ready(scene.node.port, 0));
     wait_and_respond(&scene, &hanging);
     assert_true(scene.node.table.is_ready(scene.node.port, 0));
-    assert_int_equal(sharechain_link_verdict(scene.node.chain, &link.id, NULL), VERDICT_VALID);
+    assert_int_equal(sharechain_link_verdict(scene.node.chain, &link.id, nullptr), VERDICT_VALID);
     assert_int_equal(scene.node.told_links, 1);
     assert_int_equal(
         sharechain_share_verdict(scene.node.chain, &invented.id, invented.bytes, invented.size),

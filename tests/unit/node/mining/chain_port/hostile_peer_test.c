@@ -40,7 +40,7 @@ static void siege_begin(struct siege *siege)
     net_start(siege->victim);
     net_run(siege->toynet, 1000);
     siege->before = heap()->bytes;
-    siege->attacker = net_attack(siege->victim, NULL, NULL);
+    siege->attacker = net_attack(siege->victim, nullptr, nullptr);
 }
 
 static void siege_end(struct siege *siege)

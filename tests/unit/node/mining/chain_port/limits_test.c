@@ -37,9 +37,9 @@ UNIT_TEST(plausible_ids_end_at_the_easiest_grain_or_at_half_of_all)
 UNIT_TEST(freeing_nothing_is_allowed)
 {
     errno = EIO; // as in the clean-up after a failure
-    chain_port_free(NULL);
-    port_proof_free(NULL);
-    sharechain_free(NULL);
+    chain_port_free(nullptr);
+    port_proof_free(nullptr);
+    sharechain_free(nullptr);
     assert_int_equal(errno, EIO);
 }
 
@@ -57,7 +57,7 @@ VERSION_TEST(only_the_other_chain_can_be_unconfirmed, 3)
     assert_false(pair.a.port->beside_table.is_confirmed(beside));
     chain->root = root;
     assert_true(pair.a.port->beside_table.is_confirmed(beside));
-    beside->chain = NULL;
+    beside->chain = nullptr;
     pair_close(&pair);
 }
 
@@ -84,7 +84,7 @@ static unsigned *recalls_until_late(void)
     return &count;
 }
 
-// Reads of the header with the id at this address are late; NULL: none are.
+// Reads of the header with the id at this address are late; nullptr: none are.
 static const struct hash256 **late_id(void)
 {
     static const struct hash256 *id;
@@ -98,7 +98,7 @@ typeof(header_chain_read) __real_header_chain_read, __wrap_header_chain_read;
 enum found __wrap_header_chain_recall(struct header_chain *chain, const struct hash256 *id,
                                       const struct header_node **node)
 {
-    *node = NULL;
+    *node = nullptr;
     if (*recalls_until_late() > 0 && --*recalls_until_late() == 0)
         return FOUND_LATER;
     return __real_header_chain_recall(chain, id, node);
@@ -107,7 +107,7 @@ enum found __wrap_header_chain_recall(struct header_chain *chain, const struct h
 enum found __wrap_header_chain_read(const struct header_chain *chain, const struct hash256 *id,
                                     const struct header_node **node)
 {
-    *node = NULL;
+    *node = nullptr;
     return id == *late_id() ? FOUND_LATER : __real_header_chain_read(chain, id, node);
 }
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
@@ -161,7 +161,7 @@ VERSION_TEST(older_proof_is_accepted_and_freed_beside_a_newer_one, 3)
     assert_int_equal(port_proof_accept(pair.b.port, older, &plan, port_now(pair.clock_s)),
                      FOUND_YES);
     port_proof_free(older);
-    assert_true(pair.b.port->proofs == empty && empty->next == NULL);
+    assert_true(pair.b.port->proofs == empty && empty->next == nullptr);
     port_proof_free(empty);
     pair_close(&pair);
 }
@@ -253,7 +253,7 @@ VERSION_TEST(start_that_saves_few_links_is_taken_only_if_the_peer_has_pruned_the
         struct chain_proof *proof = prove_from_tip(&pair, oldest);
         assert_int_equal(port_proof_accept(pair.b.port, proof, &plan, port_now(pair.clock_s)),
                          FOUND_YES);
-        assert_int_equal(plan.chain != NULL, oldest > 1);
+        assert_int_equal(plan.chain != nullptr, oldest > 1);
         port_proof_free(proof);
     }
     pair_close(&pair);
@@ -275,7 +275,7 @@ VERSION_TEST(late_tip_of_the_daemon_delays_a_replacement_and_never_refuses_it, 3
         assert_true(port_sync_step(&pair.sync));
     assert_tip(&pair.b, &own);
     assert_int_equal(stats_of(&pair.b).deep_forks_refused, 0);
-    *late_id() = NULL;
+    *late_id() = nullptr;
     while (port_sync_step(&pair.sync)) {
     }
     assert_true(port_sync_end(&pair.sync));

@@ -127,7 +127,7 @@ TWO_VERSIONS_TEST(proof_begins_after_an_unknown_link_only_in_version_3, 1, 3)
     struct pair pair;
     pair_open(&pair, state, 1);
     struct chain_proof *proof = port_proof_new(pair.b.port, &(struct hash256){{1}});
-    assert_int_equal(proof != NULL, pair.pool.version == 3);
+    assert_int_equal(proof != nullptr, pair.pool.version == 3);
     close_with(&pair, proof);
 }
 
@@ -141,7 +141,7 @@ UNIT_TEST(only_version_3_limits_the_length_of_a_proof)
         proof->from_height -= 10000000; // as if that many links had come before
         assert_int_equal(step(proof, &pair.a, 2, 0),
                          version == 3 ? CHAIN_PROOF_BAD : CHAIN_PROOF_OK);
-        assert_int_equal(pair.b.table.work_at != NULL, version == 3);
+        assert_int_equal(pair.b.table.work_at != nullptr, version == 3);
         close_with(&pair, proof);
     }
 }

@@ -51,7 +51,7 @@ UNIT_TEST(wrong_body_is_a_fault_until_the_link_has_its_own)
     made_share_clear(&grain);
     struct made_share made = pair_make(&pair, &pair.a, MAKER_LINK);
     struct made_share bare = made, wrong = made;
-    bare.body = NULL;
+    bare.body = nullptr;
     wrong.body = made.bytes;
     assert_int_equal(pair_relay(&pair, &pair.a, &bare), VERDICT_VALID);
     assert_int_equal(pair_relay(&pair, &pair.a, &bare), VERDICT_VALID);
@@ -331,7 +331,7 @@ UNIT_TEST(held_link_lacks_nothing_and_keeps_its_body)
         struct made_share made = pair_make(&pair, &pair.a, MAKER_LINK);
         struct made_share sent = made;
         const struct link_lack lack = {.link = made.id, .source = 9, .kind = MISSING_SHARE};
-        sent.body = has_body ? made.body : NULL;
+        sent.body = has_body ? made.body : nullptr;
         pair.clock_s -= 300;
         assert_int_equal(pair_relay(&pair, &pair.a, &sent), VERDICT_UNKNOWN);
         assert_int_equal(pair.a.table.link_lacking(pair.a.port, &lack, &id, &source, 1), 0);

@@ -44,7 +44,7 @@ static enum verdict add_share(void *context, const struct share_arrival *arrival
     struct port_node *node = owner_of(context);
     if (node->sync->links_left == 0)
         return VERDICT_UNKNOWN; // the sync has been stopped
-    node->sync->links_left -= arrival->body != NULL;
+    node->sync->links_left -= arrival->body != nullptr;
     return node->table.add_share(context, arrival, now);
 }
 
@@ -55,7 +55,7 @@ static enum found accept_proof(void *context, const struct chain_proof *proof,
     enum found found = node->table.proof_accept(context, proof, plan, now);
     node->sync->followed += found == FOUND_YES;
     assert_true(node->sync->followed <= FOLLOWED_MAX);
-    if (found == FOUND_YES && plan->chain != NULL) {
+    if (found == FOUND_YES && plan->chain != nullptr) {
         node->sync->beside = *plan->chain;
         node->sync->beside.add_share = add_share;
         plan->chain = &node->sync->beside;
@@ -103,11 +103,12 @@ void port_sync_begin(struct port_sync *sync)
     state->table = sync->to->table;
     state->table.add_share = add_share;
     state->table.proof_accept = accept_proof;
-    const struct sync_config config = {&state->table, {state, on_send, on_fault, on_phase, NULL}};
+    const struct sync_config config = {&state->table,
+                                       {state, on_send, on_fault, on_phase, nullptr}};
     state->engine = sync_new(&config);
     assert_non_null(state->engine);
     open_peer(state, sync->from, sync->source);
-    if (sync->second != NULL)
+    if (sync->second != nullptr)
         open_peer(state, sync->second, sync->source + 1);
 }
 
@@ -120,8 +121,8 @@ bool port_sync_end(struct port_sync *sync)
     for (size_t i = 0; i < state->requests_count; i++)
         shared_bytes_release(state->requests[i].bytes);
     free(state);
-    sync->state = NULL;
-    sync->to->sync = NULL;
+    sync->state = nullptr;
+    sync->to->sync = nullptr;
     return is_followed;
 }
 
@@ -152,7 +153,7 @@ static void answer(struct port_sync *sync, const struct request *request)
         found = serve_answer(&peer->table, &message, &serve, &type, &out);
     assert_int_equal(found, FOUND_YES);
     assert_true(peer_message_decode((uint8_t)type, out.data, out.size, &message));
-    if (type == PEER_SHARES && sync->meddle != NULL)
+    if (type == PEER_SHARES && sync->meddle != nullptr)
         meddle(sync, &message, &out);
     sync_receive(state->engine, request->peer, &message, state->now);
     buffer_clear(&out);

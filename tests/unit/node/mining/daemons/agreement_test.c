@@ -41,7 +41,7 @@ static struct block_template *judge(struct scene *scene, const struct header_cha
     struct block_template *made = block_template_new_empty(
         scene->core.pool->chain, tip->pace, &header, tip->height + 1, tip->median_time + 1);
     made->is_provisional = false;
-    agreement_judge(&scene->agreement, &scene->core, NULL, made);
+    agreement_judge(&scene->agreement, &scene->core, nullptr, made);
     return made;
 }
 
@@ -76,7 +76,7 @@ UNIT_TEST(daemon_with_a_later_upgrade_differs_on_u_and_from_its_first_fast_block
     struct store *store = store_memory_new();
     struct sharechain *chain = sharechain_new(&env, &pool, store, &(struct sharechain_events){});
     struct scene scene = {.core = {.pool = &pool, .sharechain = chain},
-                          .of_daemon = header_chain_new(&env, &old_pool, NULL)};
+                          .of_daemon = header_chain_new(&env, &old_pool, nullptr)};
     while (header_chain_best(scene.of_daemon)->median_time < pool.chain->fast_time) {
         block_template_release(judge(&scene, scene.of_daemon));
         assert_int_equal(scene.agreement.state, AGREEMENT_SAME);
@@ -100,7 +100,7 @@ UNIT_TEST(daemon_with_a_later_upgrade_differs_on_u_and_from_its_first_fast_block
     struct block_template *slow = judge(&scene, sharechain_headers(chain));
     assert_int_equal(scene.agreement.state, AGREEMENT_SAME);
     slow->coinbase_value--;
-    agreement_judge(&scene.agreement, &scene.core, NULL, slow);
+    agreement_judge(&scene.agreement, &scene.core, nullptr, slow);
     assert_int_equal(scene.agreement.state, AGREEMENT_DIFFERS);
     block_template_release(slow);
     header_chain_free(scene.of_daemon);

@@ -9,7 +9,7 @@ static void note(struct block_delay *block_delay, uint8_t id, int64_t height, in
 
 static int follow(struct block_delay *block_delay, uint8_t height, int total)
 {
-    return (int)block_delay_follow(block_delay, &(struct seen_block){{{height}}, height}, NULL,
+    return (int)block_delay_follow(block_delay, &(struct seen_block){{{height}}, height}, nullptr,
                                    total);
 }
 

@@ -73,7 +73,8 @@ UNIT_TEST(block_that_a_daemon_has_lost_goes_to_it_again, node_fixture_set_up,
             ledger, COIN_OWN,
             &(struct chain_query_tip){.id = {{(uint8_t)(1 + i)}}, .height = block->height - 1});
         assert_int_equal(ledger_questions(ledger, COIN_OWN, &question, 1), 1);
-        chain_reader_answered(&fixture->node.mining.coins[COIN_OWN].blocks.reader, &question, NULL);
+        chain_reader_answered(&fixture->node.mining.coins[COIN_OWN].blocks.reader, &question,
+                              nullptr);
         assert_int_equal(block->state, BLOCK_IN_CHAIN);
         assert_int_equal(submissions(fixture), 1);
     }
@@ -89,7 +90,7 @@ UNIT_TEST(block_is_not_submitted_again_during_its_first_submission, node_fixture
     ledger_set_tip(ledger, COIN_OWN,
                    &(struct chain_query_tip){.id = {{1}}, .height = block->height - 1});
     assert_int_equal(ledger_questions(ledger, COIN_OWN, &question, 1), 1);
-    chain_reader_answered(&fixture->node.mining.coins[COIN_OWN].blocks.reader, &question, NULL);
+    chain_reader_answered(&fixture->node.mining.coins[COIN_OWN].blocks.reader, &question, nullptr);
     assert_int_equal(submissions(fixture), 0);
 }
 
@@ -284,12 +285,12 @@ static void place_above_chain(struct node_fixture *fixture, const struct ledger_
 {
     struct ledger *ledger = fixture->node.books.ledger;
     struct chain_query_question questions[CHAIN_QUERY_QUESTIONS_MAX];
-    ledger_set_tip(ledger, COIN_OWN, NULL);
+    ledger_set_tip(ledger, COIN_OWN, nullptr);
     ledger_set_tip(ledger, COIN_OWN,
                    &(struct chain_query_tip){.id = {{1}}, .height = block->height + 200});
     ledger_questions(ledger, COIN_OWN, questions, CHAIN_QUERY_QUESTIONS_MAX);
     chain_reader_answered(&fixture->node.mining.coins[COIN_OWN].blocks.reader,
-                          &(struct chain_query_question){.height = block->height}, NULL);
+                          &(struct chain_query_question){.height = block->height}, nullptr);
 }
 
 UNIT_TEST(bytes_stay_until_the_daemon_has_shown_a_final_state, node_fixture_set_up,
@@ -324,7 +325,7 @@ UNIT_TEST(late_offer_keeps_its_cause_and_waits_for_a_daemon, node_fixture_set_up
     place_above_chain(fixture, block);
     hanging_store_respond(&hanging, fixture->node.store);
     judge(fixture, block, BLOCK_UNREACHABLE, false); // of an earlier submission
-    fixture->node.mining.coins[COIN_OWN].daemons.backend = NULL;
+    fixture->node.mining.coins[COIN_OWN].daemons.backend = nullptr;
     blocks_turn_ended(blocks, now);
     blocks_resume(blocks);
     fixture->node.mining.coins[COIN_OWN].daemons.backend = backend;
@@ -351,7 +352,7 @@ UNIT_TEST(block_without_bytes_costs_no_read, node_fixture_set_up, node_fixture_t
     block->find.is_kept = true; // but the disk has lost them
     blocks_resume(blocks);
     assert_int_equal(block->find.offer, OFFER_NONE);
-    fixture->node.books.ledger = NULL; // the daemons are opened before the books
+    fixture->node.books.ledger = nullptr; // the daemons are opened before the books
     blocks_resume(blocks);
     fixture->node.books.ledger = ledger;
 }

@@ -72,7 +72,7 @@ bool backend_is_only_sought(const struct backend *)
 
 const struct refused_branches *backend_refused_branches(struct backend *)
 {
-    return NULL;
+    return nullptr;
 }
 
 bool chain_query_is_busy(const struct backend *backend)
@@ -183,7 +183,7 @@ static void answer(struct test *test, size_t count, int64_t tip)
         const struct chain_query_question *question = &backend->questions[i];
         const struct hash256 id = id_at(question->height);
         backend->events.answered(backend->events.context, question,
-                                 !question->is_by_id && question->height <= tip ? &id : NULL);
+                                 !question->is_by_id && question->height <= tip ? &id : nullptr);
     }
 }
 
@@ -211,8 +211,8 @@ static void supply(struct test *test, bool has_block)
     uint8_t bytes[HEADER_SIZE];
     make_header(test->backend.height, bytes);
     test->backend.is_busy = false;
-    test->backend.events.block_arrived(test->backend.events.context, has_block ? bytes : NULL,
-                                       sizeof(bytes), has_block ? NULL : "pruned");
+    test->backend.events.block_arrived(test->backend.events.context, has_block ? bytes : nullptr,
+                                       sizeof(bytes), has_block ? nullptr : "pruned");
 }
 
 static void read_block(struct test *test, int64_t height, size_t daemon, bool has_block)
@@ -441,7 +441,7 @@ UNIT_TEST(scan_is_a_gap_after_five_seconds_behind_or_at_once_without_a_daemon, s
     }
     test->backend.tip = 1;
     turn(test, 0);
-    test->daemons.backend = NULL;
+    test->daemons.backend = nullptr;
     turn(test, 0);
     assert_int_equal(count_gaps(test), 1);
 }

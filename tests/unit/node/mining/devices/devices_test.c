@@ -45,7 +45,7 @@ static void on_received(void *context, struct net_connection *connection, const 
     snprintf(mock->asked, sizeof(mock->asked), "%.*s", (int)size, (const char *)data);
     mock->count++;
     struct bytes_view reply = {(const uint8_t *)mock->answer, mock->answer_size};
-    for (size_t i = 0; i < 2 && mock->special[i][0] != NULL; i++) {
+    for (size_t i = 0; i < 2 && mock->special[i][0] != nullptr; i++) {
         const char *text = mock->special[i][1];
         if (strcmp(mock->asked, mock->special[i][0]) == 0)
             reply = (struct bytes_view){(const uint8_t *)text, strlen(text)};
@@ -323,7 +323,7 @@ UNIT_TEST(only_private_addresses_of_direct_connections_may_be_asked)
         {"192.168.1.20", true, false}, {"127.0.0.1", false, false},  {"::1", false, false},
         {"203.0.113.5", false, false}, {"172.32.0.1", false, false}, {"2001:db8::1", false, false},
     };
-    const struct devices_options options = {.loop = NULL};
+    const struct devices_options options = {.loop = nullptr};
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct net_address address = address_of(cases[i].address);
         struct device_session session = {.address = &address, .is_proxied = cases[i].is_proxied};

@@ -43,7 +43,7 @@ static int set_up(void **state)
     struct header anchor = header_decode(headers->pool.anchor_header);
     anchor.bits = HARD_BITS;
     header_encode(&anchor, headers->pool.anchor_header);
-    headers->chain = sharechain_new(&headers->env, &headers->pool, NULL, NULL);
+    headers->chain = sharechain_new(&headers->env, &headers->pool, nullptr, nullptr);
     headers->tip = mine(headers, header_chain_anchor(sharechain_headers(headers->chain)), 600);
     headers->clock_s = headers->tip->time + 10;
     *state = headers;
@@ -105,7 +105,7 @@ UNIT_TEST(template_must_follow_the_rules_of_shares, set_up, tear_down)
     ASSERT_VERDICT(COIN_OWN, version, 3, LOAN_INVALID);
     ASSERT_VERDICT(COIN_OWN, version, 4, LOAN_CURRENT);
     ASSERT_VERDICT(COIN_OWN, version, 0x80000004, LOAN_INVALID);
-    headers->params.bech32_prefix = NULL; // the chain has no segwit
+    headers->params.bech32_prefix = nullptr; // the chain has no segwit
     ASSERT_VERDICT(COIN_OWN, has_witness, true, LOAN_INVALID);
     ASSERT_VERDICT(COIN_OWN, has_witness, false, LOAN_CURRENT);
 }

@@ -41,11 +41,11 @@ static void advance(struct loan *loan, int64_t ms)
                               *lent = borrower_template(loan->borrower, coin);
         if (lent == before)
             continue;
-        loan->expiries += lent == NULL;
+        loan->expiries += lent == nullptr;
         loan->new_blocks +=
-            lent != NULL && (before == NULL || !hash_equal(&before->prev, &lent->prev));
-        loan->newest = lent != NULL ? *lent : loan->newest;
-        loan->seen[coin] = lent != NULL ? block_template_hold(lent) : NULL;
+            lent != nullptr && (before == nullptr || !hash_equal(&before->prev, &lent->prev));
+        loan->newest = lent != nullptr ? *lent : loan->newest;
+        loan->seen[coin] = lent != nullptr ? block_template_hold(lent) : nullptr;
         block_template_release(before);
     }
 }
@@ -325,5 +325,5 @@ UNIT_TEST(auxiliary_template_ends_when_its_tip_is_twenty_minutes_old, set_up, te
 int main(void)
 {
     simulated_time_start();
-    return unit_run("tests", NULL);
+    return unit_run("tests", nullptr);
 }

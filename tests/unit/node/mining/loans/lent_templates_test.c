@@ -60,7 +60,7 @@ static bool has(const struct shelf *shelf, struct name name)
     struct handed_block block = {.header = {.prev = {{name.tip}}, .bits = shelf->bits},
                                  .coinbase_txid = {{7}}};
     block.header.merkle_root = merkle_branch_root(&branch, &block.coinbase_txid);
-    return lent_templates_find(&shelf->lent, &block) != NULL;
+    return lent_templates_find(&shelf->lent, &block) != nullptr;
 }
 
 static void pass(struct shelf *shelf, int64_t ms)

@@ -195,7 +195,7 @@ UNIT_TEST(full_queue_refuses_and_ends_with_the_node, set_up, tear_down)
         accepted++;
     assert_int_equal(accepted, HANDSHAKES_WAITING_MAX);
     handshakes_free(fixture->handshakes);
-    fixture->handshakes = NULL;
+    fixture->handshakes = nullptr;
     net_loop_run(fixture->loop);
     assert_int_equal(fixture->answered, 0);
 }

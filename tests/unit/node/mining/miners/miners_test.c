@@ -183,7 +183,7 @@ static void run_crowd(struct crowd *crowd, size_t wanted)
     crowd->most = 0;
     net_loop_each_turn(crowd->node->loop, on_turn, crowd);
     net_loop_run(crowd->node->loop);
-    net_loop_each_turn(crowd->node->loop, NULL, NULL);
+    net_loop_each_turn(crowd->node->loop, nullptr, nullptr);
     assert_int_equal(crowd->connected, wanted);
 }
 

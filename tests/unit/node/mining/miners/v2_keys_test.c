@@ -108,7 +108,7 @@ UNIT_TEST(key_in_another_encoding_is_read_or_refused_at_its_line, set_up, tear_d
     for (enum utf16_form form = 0; form < UTF16_FORMS; form++) {
         assert_true(utf16_write_file(fixture->path, SECRET "\r\n", form));
         assert_int_equal(open_file(fixture), utf16_has_mark(form));
-        assert_true(utf16_has_mark(form) || strstr(fixture->error.text, "line 1 ") != NULL);
+        assert_true(utf16_has_mark(form) || strstr(fixture->error.text, "line 1 ") != nullptr);
     }
 }
 

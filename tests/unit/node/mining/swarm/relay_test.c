@@ -10,7 +10,7 @@
 static bool has_network(void *context)
 {
     const struct swarm *swarm = context;
-    return swarm->network != NULL;
+    return swarm->network != nullptr;
 }
 
 // The engine writes a block at once, so the end of the turn would time some later message.

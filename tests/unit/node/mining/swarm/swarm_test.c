@@ -80,7 +80,7 @@ static bool has_begun(void *context)
 {
     struct test *test = context;
     struct swarm_view view = swarm_view(test->fixture.node.mining.swarm);
-    return view.network != NULL;
+    return view.network != nullptr;
 }
 
 // Runs until the network engine has started.
@@ -240,7 +240,7 @@ UNIT_TEST(seed_line_names_the_best_address_that_is_known, set_up, tear_down)
     // A port that is probably free for TCP and UDP, on an address of its own: on 127.0.0.1, other
     // programs use ports at any time.
     struct net_udp *probe =
-        net_udp_open(test->fixture.node.loop, "127.0.0.2:0", NULL, NULL, &error);
+        net_udp_open(test->fixture.node.loop, "127.0.0.2:0", nullptr, nullptr, &error);
     unsigned port = test_loop_udp_port(test->fixture.node.loop, probe);
     net_udp_close(probe);
     config->is_first_node = true;
@@ -374,7 +374,7 @@ UNIT_TEST(bans_of_the_operator_hold_after_a_restart_until_they_end, set_up, tear
     const struct ip banned = ip_v4((const uint8_t[4]){192, 0, 2, 1});
     const struct ip over = ip_v4((const uint8_t[4]){192, 0, 2, 2});
     int64_t now_s = wall_seconds(net_loop_now(node->loop).wall);
-    struct ban_list left = {.items = NULL};
+    struct ban_list left = {.items = nullptr};
     test->fixture.config.is_first_node = true;
     bans_keep(node->store, BANS_NODES, &banned, now_s + 3600);
     bans_keep(node->store, BANS_NODES, &over, now_s - 1);

@@ -24,7 +24,7 @@
 
 struct mock {
     struct site *site;
-    struct net_listener *listener; // NULL: its port is closed
+    struct net_listener *listener; // nullptr: its port is closed
     uint16_t port;
     const char *refuses;        // part of the user names that it refuses
     const char *trailer;        // lines that arrive together with its first job
@@ -58,7 +58,7 @@ static void reply(struct mock *, struct net_connection *connection, const char *
 
 static void log_in(struct mock *mock, struct net_connection *connection, const char *text)
 {
-    if (mock->refuses != NULL && strstr(text, mock->refuses) != NULL) {
+    if (mock->refuses != nullptr && strstr(text, mock->refuses) != nullptr) {
         reply(mock, connection, LINE("{\"id\":3,\"result\":false,\"error\":\"No such user\"}"));
         return;
     }
@@ -84,7 +84,7 @@ static void on_mock_received(void *context, struct net_connection *connection, c
     text[size] = '\0';
     size_t used = strlen(mock->received);
     snprintf(mock->received + used, sizeof(mock->received) - used, "%s", text);
-    if (strstr(text, "mining.subscribe") != NULL) {
+    if (strstr(text, "mining.subscribe") != nullptr) {
         char answer[128];
         reply(mock, connection, LINE("{\"id\":1,\"result\":null,\"error\":\"No rolling\"}"));
         snprintf(answer, sizeof(answer),
@@ -92,7 +92,7 @@ static void on_mock_received(void *context, struct net_connection *connection, c
                  (unsigned)(mock - mock->site->mocks), mock->extranonce2_size);
         reply(mock, connection, answer);
     }
-    if (strstr(text, "mining.authorize") != NULL)
+    if (strstr(text, "mining.authorize") != nullptr)
         log_in(mock, connection, text);
 }
 
@@ -101,7 +101,7 @@ static void on_mock_closed(void *context, struct net_connection *connection, con
     struct mock *mock = context;
     for (size_t i = 0; i < CLIENTS; i++) {
         if (mock->clients[i] == connection)
-            mock->clients[i] = NULL;
+            mock->clients[i] = nullptr;
     }
 }
 
@@ -134,11 +134,11 @@ static void open_mock(struct site *site, size_t i)
 
 static void close_mock(struct mock *mock)
 {
-    if (mock->listener != NULL)
+    if (mock->listener != nullptr)
         net_listener_close(mock->listener);
-    mock->listener = NULL;
+    mock->listener = nullptr;
     for (size_t i = 0; i < CLIENTS; i++) {
-        if (mock->clients[i] != NULL)
+        if (mock->clients[i] != nullptr)
             net_connection_reset(mock->clients[i]);
     }
 }
@@ -163,7 +163,7 @@ static bool is_done(struct site *site)
     struct upstreams_view view = upstreams_view(site->upstreams);
     struct stratum_session_view miner = rig_view(site->rig, site->miner);
     const char *url = upstreams_url_of(site->upstreams, &miner);
-    return url != NULL && url == view.pools[site->pool].url &&
+    return url != nullptr && url == view.pools[site->pool].url &&
            site->mocks[0].count >= site->first_count;
 }
 
@@ -216,9 +216,9 @@ static int set_up_on(void **state, const char *chain)
                                               .chain = site->rig->config.chain,
                                               .find_node = find_node,
                                               .context = site};
-    site->upstreams = upstreams_new(&options, on_changed, NULL);
+    site->upstreams = upstreams_new(&options, on_changed, nullptr);
     *state = site;
-    return site->upstreams == NULL;
+    return site->upstreams == nullptr;
 }
 
 static int set_up(void **state)
@@ -395,7 +395,7 @@ UNIT_TEST(split_finds_a_miner_behind_many_that_get_no_login, set_up, tear_down)
         miner =
             (struct rig_miner){.rig = site->rig, .session = rig_connect(site->rig, "192.0.2.7")};
         rig_miner_begin(&miner, "cpuminer",
-                        i < UPSTREAMS_MOVES_AT_ONCE ? ANA ".new" : ANA ".rig0+solo=1", NULL);
+                        i < UPSTREAMS_MOVES_AT_ONCE ? ANA ".new" : ANA ".rig0+solo=1", nullptr);
     }
     while (!search.walk.is_done)
         upstreams_take_miners(site->upstreams, STRATUM_ONE_COIN, SIZE_MAX, &search);
@@ -542,7 +542,7 @@ struct client_stream *__wrap_client_stream_open(struct net_loop *loop,
                                                 void *context)
 {
     if (strcmp(options->host, HOST_WITHOUT_RESOURCES) == 0)
-        return NULL;
+        return nullptr;
     return __real_client_stream_open(loop, options, events, context);
 }
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)

@@ -30,7 +30,8 @@ static void bring_aux_template(struct node_fixture *fixture, uint8_t tip, uint64
     struct node_merged *merged = &fixture->node.mining.merged;
     struct block_template *made = node_fixture_template(&fixture->pool.aux_chain->params, &id,
                                                         100 + tip, 1000000000000 + fees);
-    bool is_new = merged->block_template == NULL || !hash_equal(&merged->block_template->prev, &id);
+    bool is_new =
+        merged->block_template == nullptr || !hash_equal(&merged->block_template->prev, &id);
     node_fixture_bring(&fixture->node, COIN_AUX, made, is_new);
     block_template_release(made);
 }
@@ -152,7 +153,7 @@ UNIT_TEST(daemon_without_an_auxiliary_chain_is_refused, set_up, node_fixture_tea
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
-    fixture->pool.aux_chain = NULL;
+    fixture->pool.aux_chain = nullptr;
     assert_false(mining_open_daemons(&node->mining, COIN_AUX, &fixture->error));
     assert_non_null(strstr(fixture->error.text, "aux-daemon: this pool has no auxiliary chain"));
     fixture->config.aux_daemon.urls.count = 0;
@@ -280,7 +281,7 @@ UNIT_TEST(found_block_goes_to_the_auxiliary_daemons, set_up, node_fixture_tear_d
     assert_int_equal(block->value_sats, 1000000000005);
     assert_string_equal(block->find.user, "ana.rig");
     size_t kept = 0;
-    assert_true(raw_each(node->store, STORE_BLOCKS, NULL, 0, visit_kept, &kept));
+    assert_true(raw_each(node->store, STORE_BLOCKS, nullptr, 0, visit_kept, &kept));
     assert_int_equal(kept, 1);
 
     find_aux_block(node, 2); // another proof of the same block
@@ -500,7 +501,7 @@ UNIT_TEST(block_that_is_too_large_is_logged_and_not_submitted, set_up, node_fixt
         templates[i]->mweb_size = LIMIT_RPC_REPLY_SIZE;
     }
     find_link(node, 1, true, true);
-    templates[0]->mweb = templates[1]->mweb = NULL;
+    templates[0]->mweb = templates[1]->mweb = nullptr;
     assert_int_equal(test_log_count(&lines, "too large"), 2);
     backend_get_view(node->mining.coins[COIN_OWN].daemons.backend, &view);
     assert_int_equal(view.submissions_count + submissions(node), 0);

@@ -106,7 +106,7 @@ static struct hash256 find(struct idle_node *node, struct solo_job *job, bool is
 
 static bool contains(const struct buffer *bytes, const void *what, size_t size)
 {
-    return memmem(bytes->data, bytes->size, what, size) != NULL;
+    return memmem(bytes->data, bytes->size, what, size) != nullptr;
 }
 
 UNIT_TEST(coinbase_pays_the_miner_alone_and_does_not_name_the_pool, set_up, node_fixture_tear_down)
@@ -181,7 +181,7 @@ UNIT_TEST(auxiliary_block_pays_the_miner_alone, set_up, node_fixture_tear_down)
     assert_int_equal(record_any(node->store, RECORD_PAIR, RECORD_NO_KEY), FOUND_YES);
 
     struct buffer kept = buffer_init(100000);
-    raw_each(node->store, STORE_BLOCKS, NULL, 0, read_kept, &kept);
+    raw_each(node->store, STORE_BLOCKS, nullptr, 0, read_kept, &kept);
     const struct hash256 pow = {};
     size_t at = kept.size; // the auxiliary block comes last
     const uint8_t *begin = memmem(kept.data, kept.size, "\x04\x01\x62\x00", 4);

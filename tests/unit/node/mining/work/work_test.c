@@ -31,14 +31,14 @@ static void bring_template_on(struct node_fixture *fixture, const struct hash256
              (long long)wall_seconds(net_loop_now(node->loop).wall));
     struct json *json = json_parse(text, strlen(text), 64);
     const struct coinbase_needs needs = {.weight = 4000, .sigops = 400};
-    struct block_template *made = NULL;
+    struct block_template *made = nullptr;
     const char *field = "";
     enum template_result result =
         block_template_parse(fixture->pool.chain, json_root(json), &needs, &made, &field);
     json_free(json);
     assert_int_equal(result, TEMPLATE_OK);
     const struct block_template *before = node->mining.work.block_template;
-    node_fixture_bring(node, COIN_OWN, made, before == NULL || before->is_provisional);
+    node_fixture_bring(node, COIN_OWN, made, before == nullptr || before->is_provisional);
     block_template_release(made);
 }
 

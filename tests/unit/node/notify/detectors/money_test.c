@@ -191,7 +191,7 @@ static void site_happened(void *context, const struct notify_event *event)
     struct site_news *news = context;
     bool is_summary = strcmp(event->kind, "summary") == 0;
     assert_true(
-        compose_message(event, farm_pool(), NULL, is_summary ? &news->summary : &news->payment));
+        compose_message(event, farm_pool(), nullptr, is_summary ? &news->summary : &news->payment));
 }
 
 UNIT_TEST(payments_and_summary_have_all_addresses_of_a_full_book, set_up, tear_down)
@@ -235,7 +235,7 @@ UNIT_TEST(state_is_saved_after_each_change_and_only_then, set_up, tear_down)
     farm->is_ledger_behind = true;
     look_once(fixture); // the other coin begins
     assert_true(detector_money_has_changed(fixture->detector));
-    farm->clock = NULL;
+    farm->clock = nullptr;
     look_once(fixture); // the day of the summary is noted
     look_once(fixture);
     assert_true(detector_money_has_changed(fixture->detector));
@@ -295,7 +295,7 @@ UNIT_TEST(wrong_clock_neither_repeats_nor_ends_the_summaries, set_up, tear_down)
     assert_int_equal(count_after_jump(fixture, -1) + count_after_jump(fixture, 1), 0);
     fixture->farm.clock = &(struct book_clock){.is_confirmed = false};
     assert_int_equal(count_after_jump(fixture, 400), 0);
-    fixture->farm.clock = NULL;
+    fixture->farm.clock = nullptr;
     assert_int_equal(count_after_jump(fixture, -500), 0);
     assert_int_equal(count_after_jump(fixture, 1), 1);
 }
@@ -339,5 +339,5 @@ UNIT_TEST(only_known_addresses_with_payments_are_saved, set_up, tear_down)
     fixture->farm.other_miner = &(struct view_miner){.workers_mining = 0};
     look_once(fixture);
     assert_int_equal(saved_size(fixture), empty);
-    detector_money_free(NULL);
+    detector_money_free(nullptr);
 }

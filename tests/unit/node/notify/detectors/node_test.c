@@ -43,7 +43,7 @@ UNIT_TEST(lasting_problem_is_reported_with_its_effects)
     farm_open(&farm, 1);
     farm.problems[0] = &no_daemon;
     pass(&farm, &detector, 50000);
-    farm.problems[0] = NULL; // a restart of the daemon
+    farm.problems[0] = nullptr; // a restart of the daemon
     pass(&farm, &detector, HOUR_MS);
     assert_int_equal(farm.events_count, 0);
     farm.problems[0] = &no_daemon;
@@ -52,7 +52,7 @@ UNIT_TEST(lasting_problem_is_reported_with_its_effects)
     assert_string_equal(farm.events[0].text, "No daemon 1.5.");
     assert_string_equal(farm.events[0].advice, "Repair it. Miners get no work. Paused 1.5. Wait.");
     farm_expect(&farm, "problem", 1);
-    farm.problems[0] = farm.problems[1] = NULL;
+    farm.problems[0] = farm.problems[1] = nullptr;
     pass(&farm, &detector, HOUR_MS);
     assert_int_equal(farm.events[0].first.until.ms - farm.events[0].first.since.ms, HOUR_MS);
     farm_expect(&farm, "solved", 1);
@@ -75,7 +75,7 @@ UNIT_TEST(cause_leads_the_messages_although_its_effect_is_older)
     assert_string_equal(farm.events[0].advice, "Repair it. Miners get no work. Paused 1.5. Wait.");
     farm_expect(&farm, "problem", 1);
     restart(&farm, &detector);
-    pass_with(&farm, &detector, NULL, HOUR_MS);
+    pass_with(&farm, &detector, nullptr, HOUR_MS);
     assert_string_equal(farm.events[0].text, no_daemon.text);
     farm_expect(&farm, "solved", 1);
     maker_env_clear(&farm.env);
@@ -92,7 +92,7 @@ UNIT_TEST(worse_problem_after_a_warning_has_its_own_message_if_it_lasts)
         pass(&farm, &detector, 30000);
         assert_string_equal(farm.events[0].advice, warning.advice);
         farm_expect(&farm, "problem", 1);
-        farm.problems[1] = lasts ? &no_daemon : NULL;
+        farm.problems[1] = lasts ? &no_daemon : nullptr;
         pass(&farm, &detector, HOUR_MS);
         assert_int_equal(farm.events_count, lasts);
         if (lasts)
@@ -122,10 +122,10 @@ UNIT_TEST(beginning_and_end_are_led_in_the_order_of_the_alerts)
         bool is_later_loss;
         const char *alert_with_loss, *leader;
     } cases[] = {
-        {PROBLEM_NETWORK, PROBLEM_LOGIN_REFUSED, false, NULL, "earlier"},
-        {PROBLEM_NETWORK, PROBLEM_LOGIN_REFUSED, true, NULL, "later"},
+        {PROBLEM_NETWORK, PROBLEM_LOGIN_REFUSED, false, nullptr, "earlier"},
+        {PROBLEM_NETWORK, PROBLEM_LOGIN_REFUSED, true, nullptr, "later"},
         {PROBLEM_NETWORK, PROBLEM_PAUSED, true, "network", "earlier"}, // its effect
-        {PROBLEM_BORROWING, PROBLEM_DEVICE_LIMIT, false, NULL, "later"},
+        {PROBLEM_BORROWING, PROBLEM_DEVICE_LIMIT, false, nullptr, "later"},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct farm farm;
@@ -139,10 +139,10 @@ UNIT_TEST(beginning_and_end_are_led_in_the_order_of_the_alerts)
         pass_with(&farm, &detector, &earlier, HOUR_MS);
         assert_string_equal(farm.events[0].text, cases[i].leader);
         farm_expect(&farm, "problem", 1);
-        farm.loss = NULL;
+        farm.loss = nullptr;
         later.is_loss = false;
         pass(&farm, &detector, HOUR_MS);
-        pass_with(&farm, &detector, NULL, HOUR_MS);
+        pass_with(&farm, &detector, nullptr, HOUR_MS);
         assert_string_equal(farm.events[0].text, cases[i].leader);
         farm_expect(&farm, "solved", 1);
         maker_env_clear(&farm.env);
@@ -160,7 +160,7 @@ UNIT_TEST(restart_does_not_repeat_a_problem)
     restart(&farm, &detector);
     pass(&farm, &detector, HOUR_MS);
     assert_int_equal(farm.events_count, 0);
-    farm.problems[0] = NULL;
+    farm.problems[0] = nullptr;
     pass(&farm, &detector, HOUR_MS);
     farm_expect(&farm, "solved", 1);
     maker_env_clear(&farm.env);
@@ -182,7 +182,7 @@ UNIT_TEST(end_has_the_text_that_was_sent_also_after_a_restart)
     pass_with(&farm, &detector, &problem, MINUTE_MS);
     restart(&farm, &detector);
     pass_with(&farm, &detector, &problem, MINUTE_MS);
-    pass_with(&farm, &detector, NULL, HOUR_MS);
+    pass_with(&farm, &detector, nullptr, HOUR_MS);
     assert_string_equal(farm.events[0].text, "DHT not reachable.");
     farm_expect(&farm, "solved", 1);
     maker_env_clear(&farm.env);
@@ -196,20 +196,20 @@ UNIT_TEST(urgent_problem_is_reported_at_once_and_not_again_while_it_comes_and_go
         .kind = PROBLEM_SHARE_REFUSED, .text = "Refused.", .advice = ""};
     farm_open(&farm, 1);
     farm.is_unchecked = true;
-    pass_with(&farm, &detector, NULL, HOUR_MS);
+    pass_with(&farm, &detector, nullptr, HOUR_MS);
     farm.is_unchecked = false;
     assert_int_equal(farm.events_count, 0);
     pass_with(&farm, &detector, &urgent, 10000);
     farm_expect(&farm, "problem", 1);
     for (int i = 0; i < 10; i++) {
-        pass_with(&farm, &detector, NULL, 30000);
+        pass_with(&farm, &detector, nullptr, 30000);
         pass_with(&farm, &detector, &urgent, 10000);
     }
     farm.is_unchecked = true;
-    pass_with(&farm, &detector, NULL, HOUR_MS);
+    pass_with(&farm, &detector, nullptr, HOUR_MS);
     farm.is_unchecked = false;
     assert_int_equal(farm.events_count, 0);
-    pass_with(&farm, &detector, NULL, HOUR_MS);
+    pass_with(&farm, &detector, nullptr, HOUR_MS);
     farm_expect(&farm, "solved", 1);
     maker_env_clear(&farm.env);
 }
@@ -244,7 +244,7 @@ UNIT_TEST(fall_back_is_news_unless_the_message_of_its_cause_has_named_it)
     farm.problems[1] = &effect;
     pass_with(&farm, &detector, &cause, HOUR_MS);
     farm_expect(&farm, "problem", 1);
-    farm.problems[1] = NULL;
+    farm.problems[1] = nullptr;
     pass(&farm, &detector, HOUR_MS);
     farm_expect(&farm, "solved", 1);
     farm.problems[1] = &effect;
@@ -296,7 +296,7 @@ UNIT_TEST(each_further_incident_is_reported_once_and_at_most_one_a_minute)
     restart(&farm, &detector);
     pass(&farm, &detector, HOUR_MS);
     farm_expect(&farm, "problem", 1);
-    pass_with(&farm, &detector, NULL, HOUR_MS);
+    pass_with(&farm, &detector, nullptr, HOUR_MS);
     assert_string_equal(farm.events[0].text, "Fourth.");
     farm_expect(&farm, "solved", 1);
     maker_env_clear(&farm.env);

@@ -10,7 +10,7 @@
 static uint64_t count_seeds(void)
 {
     const char *text = getenv("SEEDS");
-    return text != NULL ? strtoull(text, NULL, 10) : 1;
+    return text != nullptr ? strtoull(text, nullptr, 10) : 1;
 }
 
 // Something that lasts for so long, at the end of each period.

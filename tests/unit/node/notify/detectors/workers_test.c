@@ -396,7 +396,7 @@ UNIT_TEST(forgotten_worker_returns_silently_unless_the_clock_was_in_doubt, set_u
     struct farm_worker *worker = only_worker(fixture);
     for (int is_confirmed = 0; is_confirmed < 2; is_confirmed++) {
         report_away(fixture);
-        fixture->farm.clock = is_confirmed ? NULL : &(struct book_clock){.is_confirmed = false};
+        fixture->farm.clock = is_confirmed ? nullptr : &(struct book_clock){.is_confirmed = false};
         worker->is_forgotten = true;
         pass(fixture, MINUTE_MS);
         worker->is_forgotten = false;
@@ -404,7 +404,7 @@ UNIT_TEST(forgotten_worker_returns_silently_unless_the_clock_was_in_doubt, set_u
         pass(fixture, AWAY_MS);
         assert_int_equal(fixture->farm.events_count, !is_confirmed);
         fixture->farm.events_count = 0;
-        fixture->farm.clock = NULL;
+        fixture->farm.clock = nullptr;
     }
 }
 
@@ -415,7 +415,7 @@ UNIT_TEST(clock_that_was_ahead_at_the_first_start_hides_no_worker, set_up, tear_
     fixture->farm.clock = &(struct book_clock){.is_confirmed = false};
     only_worker(fixture);
     assert_false(detector_workers_has_changed(fixture->detector));
-    fixture->farm.clock = NULL;
+    fixture->farm.clock = nullptr;
     only_worker(fixture);
     assert_true(detector_workers_has_changed(fixture->detector));
     report_away(fixture);
@@ -505,7 +505,7 @@ UNIT_TEST(forgotten_worker_without_a_reported_trouble_is_not_saved, set_up, tear
     worker->is_forgotten = true;
     pass(fixture, MINUTE_MS);
     assert_int_equal(saved_size(fixture), empty);
-    detector_workers_free(NULL);
+    detector_workers_free(nullptr);
 }
 
 static void load(struct fixture *fixture, struct buffer *saved)
@@ -522,7 +522,7 @@ UNIT_TEST(trouble_of_a_later_version_is_ignored, set_up, tear_down)
     struct farm_worker *worker = only_worker(fixture);
     report_away(fixture);
     struct buffer saved = save(fixture);
-    for (char *kind; (kind = memmem(saved.data, saved.size, "worker_away", 11)) != NULL;)
+    for (char *kind; (kind = memmem(saved.data, saved.size, "worker_away", 11)) != nullptr;)
         kind[0] = 'W';
     load(fixture, &saved);
     worker->is_mining = true;

@@ -30,7 +30,7 @@ static void take(struct notify_backlog *backlog, size_t addresses_max, struct re
 UNIT_TEST(each_address_gets_its_facts_together_and_the_oldest_event_comes_first)
 {
     static struct reading reading;
-    struct notify_backlog backlog = {NULL};
+    struct notify_backlog backlog = {nullptr};
     const struct notify_fact facts[] = {{.payout = maker_script(1)},
                                         {.payout = maker_script(2)},
                                         {.payout = maker_script(1)},
@@ -57,9 +57,9 @@ static struct notify_fact read_fact(const void *, size_t i)
 UNIT_TEST(large_event_is_read_and_grouped_in_steps)
 {
     static struct reading reading;
-    struct notify_backlog backlog = {NULL};
+    struct notify_backlog backlog = {nullptr};
     const size_t count = 3 * BACKLOG_FACTS_AT_ONCE;
-    const struct notify_fact first = read_fact(NULL, 0);
+    const struct notify_fact first = read_fact(nullptr, 0);
     backlog_add(&backlog, &(struct notify_event){.kind = "away",
                                                  .facts = &first,
                                                  .count = 1,

@@ -37,17 +37,17 @@ UNIT_TEST(one_worker_is_named_in_the_title)
 {
     struct notify_message message;
     struct notify_fact fact = worker_fact("rig1", 1);
-    assert_true(make("worker_away", &fact, 1, NULL, &message));
+    assert_true(make("worker_away", &fact, 1, nullptr, &message));
     expect(&message, "rig1 has stopped mining", "No work for 12 min. Check its power and network.");
-    assert_true(make("worker_back", &fact, 1, NULL, &message));
+    assert_true(make("worker_back", &fact, 1, nullptr, &message));
     expect(&message, "rig1 is mining again", "The interruption lasted 12 min.");
     fact.value = 4e12;
     fact.usual = 1e13;
-    assert_true(make("worker_low", &fact, 1, NULL, &message));
+    assert_true(make("worker_low", &fact, 1, nullptr, &message));
     expect(&message, "rig1 mines at 40 % of its usual hashrate",
            "4.00 TH/s instead of 10.0 TH/s. Check temperature, fans and hashboards.");
     fact.name[0] = '\0';
-    assert_true(make("worker_usual", &fact, 1, NULL, &message));
+    assert_true(make("worker_usual", &fact, 1, nullptr, &message));
     assert_non_null(strstr(message.title, "The miner of bc1qqyqq...ugekmn is back"));
 }
 
@@ -63,7 +63,7 @@ UNIT_TEST(solo_block_belongs_to_its_miner_alone)
     expect(&message, "Block found",
            "rig1 found block 840000. Its 3.15 BTC are yours alone. They count once other blocks "
            "follow.");
-    assert_true(make("block", &fact, 1, NULL, &message));
+    assert_true(make("block", &fact, 1, nullptr, &message));
     expect(&message, "Block found",
            "rig1 found block 840000. Its 3.15 BTC go to this miner alone. They count once other "
            "blocks follow.");
@@ -77,7 +77,7 @@ UNIT_TEST(count_of_blocks_names_their_coin)
     for (size_t i = 0; i < 2; i++)
         snprintf(facts[i].coin, sizeof(facts[i].coin), "DOGE");
     for (size_t i = 0; i < 2; i++) {
-        assert_true(make(kinds[i], facts, 2, NULL, &message));
+        assert_true(make(kinds[i], facts, 2, nullptr, &message));
         assert_non_null(strstr(message.title, "DOGE"));
     }
 }
@@ -87,7 +87,7 @@ UNIT_TEST(blocks_come_with_the_first_known_reason_for_solo_mining)
     struct notify_message message;
     struct notify_fact facts[] = {worker_fact("rig1", 1), worker_fact("rig2", 1)};
     facts[1].solo_text = "REASON";
-    assert_true(make("block", facts, 2, NULL, &message));
+    assert_true(make("block", facts, 2, nullptr, &message));
     assert_non_null(strstr(message.text, facts[1].solo_text));
 }
 
@@ -96,7 +96,7 @@ UNIT_TEST(namesakes_of_different_addresses_are_told_apart)
     struct notify_message message;
     struct notify_fact facts[] = {worker_fact("rig1", 1), worker_fact("rig1", 2),
                                   worker_fact("rig2", 1)};
-    assert_true(make("worker_away", facts, 3, NULL, &message));
+    assert_true(make("worker_away", facts, 3, nullptr, &message));
     assert_non_null(strstr(message.text, "rig1 of "));
     assert_null(strstr(message.text, "rig2 of "));
 }
@@ -110,7 +110,7 @@ UNIT_TEST(many_workers_are_one_message_with_the_first_names)
         snprintf(name, sizeof(name), "rig%03zu", 199 - i);
         facts[i] = worker_fact(name, 1);
     }
-    assert_true(make("worker_away", facts, 200, NULL, &message));
+    assert_true(make("worker_away", facts, 200, nullptr, &message));
     expect(&message, "200 workers have stopped mining",
            "rig000, rig001, rig002, rig003, rig004, rig005, rig006, rig007, rig008, rig009 and 190 "
            "more. No work for 12 min. Check what they share: power, a switch or the internet "
@@ -123,7 +123,7 @@ UNIT_TEST(digest_gives_the_same_message_as_all_facts)
 {
     enum { COUNT = 4 * DIGEST_FACTS_MAX };
     static struct notify_fact facts[COUNT];
-    struct notify_digest digest = {.facts = NULL};
+    struct notify_digest digest = {.facts = nullptr};
     for (int i = 0; i < COUNT; i++) {
         char name[16];
         snprintf(name, sizeof(name), "rig%d", (i + 1) * 777 % COUNT);
@@ -136,14 +136,14 @@ UNIT_TEST(digest_gives_the_same_message_as_all_facts)
         assert_in_range(digest.count, 1, DIGEST_FACTS_MAX);
     }
     const struct notify_kind *kind;
-    for (size_t i = 0; (kind = notify_kind_row(i)) != NULL; i++) {
+    for (size_t i = 0; (kind = notify_kind_row(i)) != nullptr; i++) {
         const struct notify_event event =
             digest_event(&digest, kind->name, (struct wall_time){NOW_MS});
         struct notify_message whole, folded;
         if (kind->subject != NOTIFY_OF_WORKERS)
             continue;
-        assert_true(make(kind->name, facts, COUNT, NULL, &whole));
-        assert_true(compose_message(&event, farm_pool(), NULL, &folded));
+        assert_true(make(kind->name, facts, COUNT, nullptr, &whole));
+        assert_true(compose_message(&event, farm_pool(), nullptr, &folded));
         expect(&folded, whole.title, whole.text);
         assert_string_equal(folded.workers, whole.workers);
         assert_int_equal(folded.workers_count, COUNT);
@@ -157,7 +157,7 @@ UNIT_TEST(numbers_in_names_are_sorted_by_their_value)
 {
     struct notify_message message;
     struct notify_fact facts[] = {worker_fact("shed-10", 1), worker_fact("shed-2", 1)};
-    assert_true(make("worker_back", facts, 2, NULL, &message));
+    assert_true(make("worker_back", facts, 2, nullptr, &message));
     assert_string_equal(message.text, "shed-2 and shed-10. The interruption lasted about 12 min.");
 }
 
@@ -168,10 +168,10 @@ UNIT_TEST(every_kind_has_a_title_and_a_text)
     struct notify_fact fact = worker_fact("rig1", 1);
     struct notify_event event = {
         .at = {NOW_MS}, .facts = &fact, .count = 1, .code = "disk", .text = "Full.", .advice = ""};
-    for (size_t i = 0; (kind = notify_kind_row(i)) != NULL; i++) {
+    for (size_t i = 0; (kind = notify_kind_row(i)) != nullptr; i++) {
         struct notify_message message;
         event.kind = kind->name;
-        assert_true(compose_message(&event, farm_pool(), NULL, &message));
+        assert_true(compose_message(&event, farm_pool(), nullptr, &message));
         if (message.title[0] == '\0' || message.text[0] == '\0')
             fail_msg("%s lacks a title or a text", kind->name);
     }
@@ -186,7 +186,7 @@ UNIT_TEST(programs_get_a_hundred_names_of_any_length)
         snprintf(name, sizeof(name), "%063zu", i);
         facts[i] = worker_fact(name, 1);
     }
-    assert_true(make("worker_away", facts, 101, NULL, &message));
+    assert_true(make("worker_away", facts, 101, nullptr, &message));
     assert_int_equal(strlen(message.workers), 100 * 64);
     assert_string_equal(message.workers + 99 * 64 + 61, "99\n");
     assert_int_equal(message.workers_count, 101);
@@ -200,7 +200,7 @@ UNIT_TEST(programs_get_the_workers_of_each_event_about_workers)
     struct notify_fact fact = worker_fact("rig1", 1);
     for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
         struct notify_message message;
-        assert_true(make(kinds[i], &fact, 1, NULL, &message));
+        assert_true(make(kinds[i], &fact, 1, nullptr, &message));
         assert_string_equal(message.workers, "rig1\n");
         assert_int_equal(message.workers_count, 1);
     }
@@ -225,7 +225,7 @@ static void skip_fact(void *, const struct notify_event *)
 UNIT_TEST(backlog_gives_each_owner_one_event_in_parts)
 {
     static struct farm farm;
-    struct notify_backlog backlog = {.first = NULL};
+    struct notify_backlog backlog = {.first = nullptr};
     const struct backlog_readers readers = {skip_fact, farm_happened, &farm};
     struct notify_fact facts[] = {worker_fact("d", 1),
                                   worker_fact("b", 2),
@@ -256,7 +256,7 @@ UNIT_TEST(names_cannot_change_the_display)
     struct notify_fact fact = worker_fact("a\r\nb\xe2\x80\x8b"
                                           "c\xff\x1b[1m",
                                           1);
-    assert_true(make("worker_back", &fact, 1, NULL, &message));
+    assert_true(make("worker_back", &fact, 1, nullptr, &message));
     assert_string_equal(message.title, "abc[1m is mining again");
 }
 
@@ -272,29 +272,29 @@ UNIT_TEST(problem_is_told_with_the_advice_of_the_dashboard)
                                  .code = "clock",
                                  .text = "The clock is 3.5 h ahead. No work.",
                                  .advice = "Set it."};
-    assert_true(compose_message(&event, farm_pool(), NULL, &message));
+    assert_true(compose_message(&event, farm_pool(), nullptr, &message));
     expect(&message, "The clock is 3.5 h ahead", "No work. Set it.");
     assert_string_equal(message.code, "clock");
     assert_false(compose_message(&event, farm_pool(), &owner, &message));
     event.kind = "solved";
-    assert_true(compose_message(&event, farm_pool(), NULL, &message));
+    assert_true(compose_message(&event, farm_pool(), nullptr, &message));
     expect(&message, "Solved: The clock is right again",
            "The problem \"The clock is 3.5 h ahead\" lasted 0 s.");
     event.code = "of_a_later_release";
-    assert_true(compose_message(&event, farm_pool(), NULL, &message));
+    assert_true(compose_message(&event, farm_pool(), nullptr, &message));
     assert_string_equal(message.title, "Solved: The problem is over");
     struct pool pool = *farm_pool();
     event.code = "aux_daemon";
-    pool.aux_chain = NULL; // the pool has changed since the problem began
-    assert_true(compose_message(&event, &pool, NULL, &message));
+    pool.aux_chain = nullptr; // the pool has changed since the problem began
+    assert_true(compose_message(&event, &pool, nullptr, &message));
     assert_string_equal(message.title, "Solved: The problem with the full node is over");
     pool.aux_chain = aux_chain_by_name("dogecoin");
-    assert_true(compose_message(&event, &pool, NULL, &message));
+    assert_true(compose_message(&event, &pool, nullptr, &message));
     assert_string_equal(message.title,
                         "Solved for Dogecoin: The problem with the full node is over");
     for (enum problem_kind kind = 0; kind < PROBLEM_KINDS_COUNT; kind++) {
         event.code = view_problem_code(kind, COIN_OWN);
-        assert_true(compose_message(&event, &pool, NULL, &message));
+        assert_true(compose_message(&event, &pool, nullptr, &message));
         assert_string_not_equal(message.title, "Solved: The problem is over");
     }
 }
@@ -305,10 +305,10 @@ UNIT_TEST(change_of_the_chain_is_for_the_operator_only)
     struct notify_fact fact = {.links_left = 412};
     struct script owner = maker_script(1);
     struct notify_event event = {.kind = "deep_fork", .at = {NOW_MS}, .facts = &fact, .count = 1};
-    assert_true(compose_message(&event, farm_pool(), NULL, &message));
+    assert_true(compose_message(&event, farm_pool(), nullptr, &message));
     assert_non_null(strstr(message.text, "left 412 links"));
     event.kind = "chain_replaced";
-    assert_true(compose_message(&event, farm_pool(), NULL, &message));
+    assert_true(compose_message(&event, farm_pool(), nullptr, &message));
     assert_string_equal(message.title, "Share-chain replaced");
     assert_false(compose_message(&event, farm_pool(), &owner, &message));
 }
@@ -322,7 +322,7 @@ UNIT_TEST(payments_are_summed_up)
         facts[i].height = 800000;
         snprintf(facts[i].coin, sizeof(facts[i].coin), "BTC");
     }
-    assert_true(make("payment", facts, 2, NULL, &message));
+    assert_true(make("payment", facts, 2, nullptr, &message));
     expect(&message, "Payment received: 0.126 BTC",
            "To 2 addresses, from block 800000. It can be spent once the block is mature.");
     assert_int_equal(message.sats, 12600000);
@@ -332,7 +332,7 @@ UNIT_TEST(payments_are_summed_up)
     facts[0].aux_sats = 1234500000000;
     snprintf(facts[0].aux_coin, sizeof(facts[0].aux_coin), "DOGE");
     facts[0].value = 1e12;
-    assert_true(make("summary", facts, 1, NULL, &message));
+    assert_true(make("summary", facts, 1, nullptr, &message));
     expect(&message, "2 of 3 workers mining",
            "Last 24 hours: 1.00 TH/s, 0.063 BTC and 12345 DOGE in 2 payments.");
 }
@@ -362,7 +362,7 @@ static void add_messages(struct notify_history *history, const struct notify_eve
 {
     struct notify_message message;
     for (size_t i = 0; i <= event->count; i++) {
-        const struct script *payout = i == 0 ? NULL : &event->facts[i - 1].payout;
+        const struct script *payout = i == 0 ? nullptr : &event->facts[i - 1].payout;
         assert_true(compose_message(event, farm_pool(), payout, &message));
         history_add(history, payout, &message);
     }
@@ -386,14 +386,14 @@ UNIT_TEST(history_drops_its_oldest_entries_also_from_the_store)
     event.kind = "summary";
     add_messages(history, &event);
     struct span of_node = {}, of_owner = {};
-    history_each(history, NULL, UINT64_MAX, extend_span, &of_node);
+    history_each(history, nullptr, UINT64_MAX, extend_span, &of_node);
     history_each(history, &facts[0].payout, UINT64_MAX, extend_span, &of_owner);
     assert_int_equal(of_node.count, HISTORY_NODE_MAX);
     assert_int_equal(of_node.oldest_ms, 7);
     assert_int_equal(of_owner.count, HISTORY_ADDRESSES_MAX / 20);
     assert_int_equal(of_owner.newest_ms, HISTORY_NODE_MAX + 5); // without the summary
     size_t stored = 0;
-    raw_each(store, STORE_META, NULL, 0, count_record, &stored);
+    raw_each(store, STORE_META, nullptr, 0, count_record, &stored);
     assert_int_equal(stored, HISTORY_NODE_MAX + HISTORY_ADDRESSES_MAX);
     history_free(history);
     store_close(store);

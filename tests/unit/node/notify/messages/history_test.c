@@ -59,11 +59,11 @@ UNIT_TEST(address_sees_its_own_entries_without_summaries, set_up, tear_down)
     add(*state, &ana, "summary");
     add(*state, &ben, "payment");
     for (int i = 0; i < 4; i++)
-        add(*state, NULL, "summary");
+        add(*state, nullptr, "summary");
     reopen(*state);
     assert_int_equal(list(*state, &ana, UINT64_MAX), 1);
-    assert_int_equal(list(*state, NULL, UINT64_MAX), 654);
-    assert_int_equal(list(*state, NULL, 4), 43);
+    assert_int_equal(list(*state, nullptr, UINT64_MAX), 654);
+    assert_int_equal(list(*state, nullptr, 4), 43);
 }
 
 static enum found find_record(const struct stored_history *test, uint8_t number)
@@ -78,9 +78,9 @@ UNIT_TEST(oldest_entry_of_the_node_leaves_the_store_at_the_limit, set_up, tear_d
     const struct script ana = maker_script(1);
     add(test, &ana, "payment");
     for (int i = 0; i < HISTORY_NODE_MAX; i++)
-        add(test, NULL, "payment");
+        add(test, nullptr, "payment");
     assert_int_equal(store_durable(test->store), 1 + HISTORY_NODE_MAX);
-    add(test, NULL, "payment");
+    add(test, nullptr, "payment");
     assert_true(find_record(test, 1) == FOUND_YES && find_record(test, 2) == FOUND_NO);
     assert_int_equal(find_record(test, 3), FOUND_YES);
 }
@@ -105,7 +105,7 @@ UNIT_TEST(damaged_entries_are_hidden_and_an_unreadable_store_is_refused, set_up,
     put(test, 3, 8, "next", 33);
     put(test, 4, 9, "test", 33);
     reopen(test);
-    assert_int_equal(list(test, NULL, UINT64_MAX), 1);
+    assert_int_equal(list(test, nullptr, UINT64_MAX), 1);
     store_end_start(test->store);
     hanging_store_hang(&hanging, test->store);
     reopen(test);
@@ -124,7 +124,7 @@ UNIT_TEST(guests_displace_only_each_other, set_up, tear_down)
     add(test, &ana, "payment");
     reopen(test);
     assert_int_equal(list(test, &ana, UINT64_MAX), 321);
-    assert_int_equal(list(test, NULL, UINT64_MAX), 0);
+    assert_int_equal(list(test, nullptr, UINT64_MAX), 0);
     for (int i = 0; i < HISTORY_ADDRESSES_MAX; i++)
         history_add(test->history, &ben, &of_guest);
     assert_int_equal(list(test, &ana, UINT64_MAX), 31);

@@ -196,7 +196,7 @@ UNIT_TEST(invalid_receiver_gets_nothing_and_answers_a_test_with_its_fault, set_u
     assert_string_equal(name, "an invalid receiver");
     replace(test, "1nonsense1nonsense1nonsense1nonsense " HOOK);
     delivery_describe(test->to, name);
-    assert_true(delivery_is_failing(test->to) && strstr(name, "127.0.0.1") != NULL);
+    assert_true(delivery_is_failing(test->to) && strstr(name, "127.0.0.1") != nullptr);
 }
 
 UNIT_TEST(text_of_a_known_service_gets_no_list_of_forms_and_a_long_one_is_refused, set_up,
@@ -211,7 +211,7 @@ UNIT_TEST(text_of_a_known_service_gets_no_list_of_forms_and_a_long_one_is_refuse
     assert_non_null(strstr(problem.text, "too long"));
 }
 
-// The message that a new receiver sends has this link, or with NULL none.
+// The message that a new receiver sends has this link, or with nullptr none.
 static void assert_link(struct one_receiver *test, const char *receiver, const char *listen,
                         const char *link)
 {
@@ -219,24 +219,25 @@ static void assert_link(struct one_receiver *test, const char *receiver, const c
     replace(test, receiver);
     send_test(test);
     const char *click = strstr(test->to->sender->body, "\"click\"");
-    assert_true(link == NULL ? click == NULL : click != NULL && strstr(click, link) != NULL);
+    assert_true(link == nullptr ? click == nullptr
+                                : click != nullptr && strstr(click, link) != nullptr);
 }
 
 UNIT_TEST(link_leads_to_a_dashboard_that_the_operators_phone_can_reach, set_up, tear_down)
 {
     struct one_receiver *test = *state;
-    assert_link(test, NTFY, "192.168.1.2:80", NULL); // before the configuration is known
+    assert_link(test, NTFY, "192.168.1.2:80", nullptr); // before the configuration is known
     test->means.config = &test->config;
     assert_link(test, NTFY, "192.168.1.2:80", "http://192.168.1.2:80/");
-    assert_link(test, ADDRESS " " NTFY, "192.168.1.2:80", NULL);
+    assert_link(test, ADDRESS " " NTFY, "192.168.1.2:80", nullptr);
     assert_link(test, NTFY "?click=https://pool.example", "192.168.1.2:80", "pool.example");
-    assert_link(test, NTFY, "0.0.0.0:80", NULL);
+    assert_link(test, NTFY, "0.0.0.0:80", nullptr);
     strncpy(test->config.http_host.items[test->config.http_host.count++], "node.example", 20);
     strncpy(test->config.http_tls_cert, "cert.pem", 20);
     assert_link(test, NTFY, "0.0.0.0:80", "https://node.example:80/");
-    assert_link(test, NTFY, "127.0.0.1:80", NULL);
-    assert_link(test, NTFY, "localhost:80", NULL);
-    assert_link(test, NTFY, "", NULL);
+    assert_link(test, NTFY, "127.0.0.1:80", nullptr);
+    assert_link(test, NTFY, "localhost:80", nullptr);
+    assert_link(test, NTFY, "", nullptr);
 }
 
 UNIT_TEST(only_a_program_waits_for_the_disk_and_for_five_seconds_at_most, set_up, tear_down)

@@ -14,7 +14,7 @@ struct formatted {
 static int set_up(void **state)
 {
     *state = calloc(1, sizeof(struct formatted));
-    return *state == NULL;
+    return *state == nullptr;
 }
 
 static int tear_down(void **state)
@@ -269,7 +269,7 @@ UNIT_TEST(mail_has_valid_headers_whatever_the_title_contains)
     assert_int_equal(strncmp(text, "Date: Tue, 14 Nov 2023 22:13:20 +0000\r\n", 39), 0);
     assert_non_null(strstr(text, "\r\nTo: <ana@example.org>\r\n"));
     assert_null(strstr(text, "Bcc"));
-    for (const char *line = text, *end; (end = strstr(line, "\r\n")) != NULL; line = end + 2)
+    for (const char *line = text, *end; (end = strstr(line, "\r\n")) != nullptr; line = end + 2)
         assert_true(end - line <= 78);
     buffer_clear(&out);
 }

@@ -59,7 +59,7 @@ static void expect(struct fixture *fixture, struct outbox_queue *queue, const ch
                    enum outbox_result result, int64_t wait_ms)
 {
     const struct waiting_message *waiting = outbox_take(fixture->outbox, queue, fixture->now);
-    if (title == NULL) {
+    if (title == nullptr) {
         assert_null(waiting);
         return;
     }
@@ -77,12 +77,12 @@ UNIT_TEST(messages_are_sent_in_order_with_a_pause, set_up, tear_down)
     add(fixture, &fixture->queue, "two");
     add(fixture, &fixture->other, "other");
     expect(fixture, &fixture->queue, "one", OUTBOX_DELIVERED, 0);
-    expect(fixture, &fixture->queue, NULL, OUTBOX_DELIVERED, 0);
+    expect(fixture, &fixture->queue, nullptr, OUTBOX_DELIVERED, 0);
     expect(fixture, &fixture->other, "other", OUTBOX_DELIVERED, 0);
     pass(fixture, 1000);
     expect(fixture, &fixture->queue, "two", OUTBOX_REFUSED, 0);
     pass(fixture, HOUR_MS);
-    expect(fixture, &fixture->queue, NULL, OUTBOX_DELIVERED, 0);
+    expect(fixture, &fixture->queue, nullptr, OUTBOX_DELIVERED, 0);
     assert_int_equal(fixture->queue.waiting, 0);
 }
 
@@ -105,12 +105,12 @@ UNIT_TEST(failed_message_is_repeated_at_growing_intervals, set_up, tear_down)
     for (size_t i = 0; i < sizeof(pauses_s) / sizeof(pauses_s[0]); i++) {
         expect(fixture, &fixture->queue, "one", OUTBOX_FAILED, 0);
         pass(fixture, pauses_s[i] * 1000 - 1);
-        expect(fixture, &fixture->queue, NULL, OUTBOX_FAILED, 0);
+        expect(fixture, &fixture->queue, nullptr, OUTBOX_FAILED, 0);
         pass(fixture, 1);
     }
     expect(fixture, &fixture->queue, "one", OUTBOX_FAILED, 7000); // status 429
     pass(fixture, 6999);
-    expect(fixture, &fixture->queue, NULL, OUTBOX_FAILED, 0);
+    expect(fixture, &fixture->queue, nullptr, OUTBOX_FAILED, 0);
     pass(fixture, 1);
     expect(fixture, &fixture->queue, "one", OUTBOX_DELIVERED, 0);
 }
@@ -142,8 +142,8 @@ UNIT_TEST(no_end_overtakes_its_trouble, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const struct notify_kind *kind;
-    for (size_t i = 0; (kind = notify_kind_row(i)) != NULL; i++) {
-        if (kind->end == NULL)
+    for (size_t i = 0; (kind = notify_kind_row(i)) != nullptr; i++) {
+        if (kind->end == nullptr)
             continue;
         add_kind(fixture, &fixture->queue, kind->name, kind->name);
         add_kind(fixture, &fixture->queue, kind->end, kind->end);
@@ -200,7 +200,7 @@ UNIT_TEST(second_message_ends_the_pause_of_a_disputed_one, set_up, tear_down)
     struct fixture *fixture = *state;
     add(fixture, &fixture->other, "one");
     expect(fixture, &fixture->other, "one", OUTBOX_DISPUTED, 0);
-    expect(fixture, &fixture->other, NULL, OUTBOX_DISPUTED, 0);
+    expect(fixture, &fixture->other, nullptr, OUTBOX_DISPUTED, 0);
     add(fixture, &fixture->other, "two");
     expect(fixture, &fixture->other, "one", OUTBOX_DISPUTED, 0);
     expect(fixture, &fixture->other, "two", OUTBOX_DELIVERED, 0);
@@ -285,7 +285,7 @@ UNIT_TEST(pause_that_a_receiver_names_is_kept_for_a_day_at_most, set_up, tear_do
     expect(fixture, &fixture->queue, "1", OUTBOX_DISPUTED, 1000 * HOUR_MS);
     add(fixture, &fixture->queue, "2");
     pass(fixture, 24 * HOUR_MS - 1);
-    expect(fixture, &fixture->queue, NULL, OUTBOX_DELIVERED, 0);
+    expect(fixture, &fixture->queue, nullptr, OUTBOX_DELIVERED, 0);
     pass(fixture, 1);
     expect(fixture, &fixture->queue, "1", OUTBOX_DELIVERED, 0);
 }
@@ -296,10 +296,10 @@ UNIT_TEST(only_the_second_message_after_a_dispute_ends_a_pause, set_up, tear_dow
     add(fixture, &fixture->queue, "1");
     expect(fixture, &fixture->queue, "1", OUTBOX_FAILED, 0);
     add(fixture, &fixture->queue, "2");
-    expect(fixture, &fixture->queue, NULL, OUTBOX_FAILED, 0);
+    expect(fixture, &fixture->queue, nullptr, OUTBOX_FAILED, 0);
     expect_later(fixture, "1", OUTBOX_DISPUTED);
     add(fixture, &fixture->queue, "3");
-    expect(fixture, &fixture->queue, NULL, OUTBOX_FAILED, 0);
+    expect(fixture, &fixture->queue, nullptr, OUTBOX_FAILED, 0);
 }
 
 UNIT_TEST(one_refusal_after_a_delivery_drops_nothing_and_waits_the_shortest_time, set_up, tear_down)
@@ -319,7 +319,7 @@ UNIT_TEST(stopped_queue_sends_only_when_it_is_hastened, set_up, tear_down)
     struct fixture *fixture = *state;
     add(fixture, &fixture->queue, "1");
     expect_later(fixture, "1", OUTBOX_GONE);
-    expect_later(fixture, NULL, OUTBOX_DELIVERED);
+    expect_later(fixture, nullptr, OUTBOX_DELIVERED);
     outbox_hasten(&fixture->queue, fixture->now);
     expect(fixture, &fixture->queue, "1", OUTBOX_DELIVERED, 0);
 }
@@ -338,7 +338,7 @@ UNIT_TEST(haste_cancels_a_probe_unless_that_is_under_way, set_up, tear_down)
     assert_string_equal(outbox_take(fixture->outbox, &fixture->queue, fixture->now)->message.title,
                         "2");
     outbox_hasten(&fixture->queue, fixture->now);
-    expect(fixture, &fixture->queue, NULL, OUTBOX_DELIVERED, 0);
+    expect(fixture, &fixture->queue, nullptr, OUTBOX_DELIVERED, 0);
     outbox_answered(fixture->outbox, &fixture->queue, &refusal, fixture->now);
     expect_later(fixture, "1", OUTBOX_DISPUTED);
     expect_later(fixture, "2", OUTBOX_DELIVERED);
@@ -381,7 +381,7 @@ UNIT_TEST(program_gets_its_messages_in_the_order_of_the_events, set_up, tear_dow
 UNIT_TEST(heir_has_the_kind_that_the_receiver_had_last, set_up, tear_down)
 {
     struct fixture *fixture = *state;
-    struct roster *roster = roster_new(fixture->store, fixture->outbox, NULL);
+    struct roster *roster = roster_new(fixture->store, fixture->outbox, nullptr);
     struct roster_member member = {.queue = &fixture->queue, .group = {{1}}};
     roster_update(roster, &member, 1, fixture->now);
     member.group.bytes[0] = 2;
@@ -402,7 +402,7 @@ UNIT_TEST(heir_gets_only_the_messages_that_it_has_missed, set_up, tear_down)
     add(fixture, &fixture->queue, "3");
     add(fixture, &fixture->other, "4");
     outbox_pass(fixture->outbox, fixture->queue.id, number, &fixture->other);
-    expect(fixture, &fixture->queue, NULL, OUTBOX_DELIVERED, 0);
+    expect(fixture, &fixture->queue, nullptr, OUTBOX_DELIVERED, 0);
     assert_int_equal(fixture->queue.state, OUTBOX_READY);
     for (const char *title = "124"; *title != '\0'; title++)
         expect(fixture, &fixture->other, (char[]){*title, '\0'}, OUTBOX_DELIVERED, 0);
@@ -447,12 +447,12 @@ UNIT_TEST(only_whole_records_of_known_versions_are_loaded, set_up, tear_down)
         record_put(store, RECORD_NOTIFY_OUTBOX, (struct bytes_view){key, cases[i].key_size},
                    (struct bytes_view){value.data, value.size - cases[i].cut});
         struct outbox *outbox = outbox_new(store);
-        assert_int_equal(outbox_find_first(outbox, &fixture->queue) != NULL, cases[i].is_loaded);
+        assert_int_equal(outbox_find_first(outbox, &fixture->queue) != nullptr, cases[i].is_loaded);
         outbox_free(outbox);
         store_close(store);
     }
     buffer_clear(&value);
-    outbox_free(NULL);
+    outbox_free(nullptr);
 }
 
 UNIT_TEST(alarms_of_guests_do_not_displace_even_a_summary, set_up, tear_down)

@@ -139,7 +139,7 @@ static void *await_child(void *context)
     char byte;
     if (poll(&detector->pipe, 1, GUARD_MS) == 1 && read(detector->pipe.fd, &byte, 1) == 1)
         atomic_store(&detector->is_running, true);
-    return NULL;
+    return nullptr;
 }
 
 // A subreaper inherits orphans, as process 1 of a container does.
@@ -150,7 +150,7 @@ UNIT_TEST(children_of_the_program_do_not_stay_as_zombies, set_up, tear_down)
         skip();
     install(fixture, "#!/bin/sh\n(sleep 30 & sleep 30) & sleep 30 &");
     assert_int_equal(run(fixture, "", GUARD_MS), 0);
-    assert_int_equal(waitpid(-1, NULL, WNOHANG), -1);
+    assert_int_equal(waitpid(-1, nullptr, WNOHANG), -1);
     assert_int_equal(prctl(PR_SET_CHILD_SUBREAPER, 0), 0);
 }
 
@@ -169,7 +169,7 @@ UNIT_TEST(program_ends_with_its_children_when_it_is_late_or_cancelled, set_up, t
         .path = fixture->path, .timeout_ms = GUARD_MS, .is_cancelled = &detector.is_running};
     assert_true(thread_start(&thread, await_child, &detector));
     assert_int_equal(program_run(&call, fixture->answer), -1);
-    pthread_join(thread, NULL);
+    pthread_join(thread, nullptr);
     assert_true(detector.is_running);
     assert_int_equal(poll(&detector.pipe, 1, GUARD_MS), 1);
     assert_int_equal(detector.pipe.revents, POLLHUP);
@@ -186,10 +186,10 @@ static void answer_request(struct braiins_mock *mock)
 {
     if (poll(&(struct pollfd){.fd = mock->listener, .events = POLLIN}, 1, GUARD_MS) != 1)
         return;
-    int connection = accept(mock->listener, NULL, NULL);
+    int connection = accept(mock->listener, nullptr, nullptr);
     memset(mock->request, 0, sizeof(mock->request));
     (void)recv(connection, mock->request, sizeof(mock->request) - 1, 0);
-    const char *reply = strstr(mock->request, "pause") != NULL ? BRAIINS_PAUSE : BRAIINS_RESUME;
+    const char *reply = strstr(mock->request, "pause") != nullptr ? BRAIINS_PAUSE : BRAIINS_RESUME;
     (void)send(connection, reply, strlen(reply) + 1, 0);
     close(connection);
 }
@@ -198,7 +198,7 @@ static void *serve(void *context)
 {
     answer_request(context); // the script asks for the version first
     answer_request(context);
-    return NULL;
+    return nullptr;
 }
 
 static void install_example(const struct fixture *fixture)
@@ -253,7 +253,7 @@ UNIT_TEST(example_of_the_manual_pauses_and_resumes_a_machine, set_up, tear_down)
         pthread_t thread;
         assert_true(thread_start(&thread, serve, &mock));
         int status = run_event(fixture, steps[i][0], device);
-        pthread_join(thread, NULL);
+        pthread_join(thread, nullptr);
         assert_int_equal(status, 0);
         assert_string_equal(mock.request, steps[i][1]);
     }

@@ -39,7 +39,7 @@ static void assert_order(const struct idle_node *node, const char *order, const 
     struct worker_choice choice = {.prefix = "", .text = "", .order = order, .page.end = SIZE_MAX};
     struct view_workers list = {};
     memset(choice.states, true, sizeof(choice.states));
-    assert_true(view_workers_step(&list, node->view, NULL, &choice));
+    assert_true(view_workers_step(&list, node->view, nullptr, &choice));
     assert_int_equal(list.picks_count, strlen(names));
     view_workers_each(&list, node->view, expect_initial, &names);
     assert_string_equal(names, "");
@@ -76,7 +76,7 @@ UNIT_TEST(long_list_takes_steps_between_which_workers_come_and_go, node_fixture_
         snprintf(name, sizeof(name), "a-rack%u-%u", i / 10, i);
         connect_worker(node, i, name);
     }
-    assert_false(view_workers_step(&list, node->view, NULL, &choice));
+    assert_false(view_workers_step(&list, node->view, nullptr, &choice));
     // A worker without shares is forgotten when it leaves.
     miner_book_gone(node->books.miner_book, (struct channel_id){VIEW_WORKERS_AT_ONCE},
                     net_loop_now(node->loop));
@@ -84,7 +84,7 @@ UNIT_TEST(long_list_takes_steps_between_which_workers_come_and_go, node_fixture_
     connect_worker(node, 9002, "b-2");
     connect_worker(node, 9003, "c-1");
     for (int again = 0; again < 2; again++)
-        assert_true(view_workers_step(&list, node->view, NULL, &choice));
+        assert_true(view_workers_step(&list, node->view, nullptr, &choice));
     view_workers_each(&list, node->view, expect_initial, &names);
     assert_string_equal(names, "");
     assert_int_equal(list.groups_count, 2);
@@ -114,11 +114,11 @@ UNIT_TEST(far_page_keeps_only_its_own_names, node_fixture_set_up, node_fixture_t
         struct view_workers list = {};
         const char *names = has_left ? "ce" : "cde";
         for (int step = 0; step < 2; step++)
-            assert_false(view_workers_step(&list, node->view, NULL, &choice));
+            assert_false(view_workers_step(&list, node->view, nullptr, &choice));
         if (has_left)
             miner_book_gone(node->books.miner_book, (struct channel_id){9002},
                             net_loop_now(node->loop));
-        assert_true(view_workers_step(&list, node->view, NULL, &choice));
+        assert_true(view_workers_step(&list, node->view, nullptr, &choice));
         assert_in_range(list.picked_capacity, 0, 3);
         assert_int_equal(list.picks_count, VIEW_WORKERS_AT_ONCE + 5);
         view_workers_each(&list, node->view, expect_initial, &names);
@@ -191,7 +191,7 @@ UNIT_TEST(workers_are_found_by_their_device_and_form_a_hundred_groups_at_most, n
         snprintf(name, sizeof(name), "rack%u-%u", i / 2, i % 2);
         mine(node, 1, name, 1, i + 1);
     }
-    assert_true(view_workers_step(&list, node->view, NULL, &choice));
+    assert_true(view_workers_step(&list, node->view, nullptr, &choice));
     assert_int_equal(list.picks_count, 202);
     assert_int_equal(list.groups_count, 100);
     view_workers_clear(&list);

@@ -46,7 +46,7 @@ static void mine(struct node_fixture *fixture, uint32_t miner, enum maker_want w
 static void read_pairs(struct aux_book *book)
 {
     while (!aux_book_is_current(book))
-        aux_book_follow(book, NULL);
+        aux_book_follow(book, nullptr);
 }
 
 // Miner i is paid i + 1. Sets its bit.
@@ -97,7 +97,7 @@ UNIT_TEST(cheap_claim_of_a_block_is_no_unconfirmed_payment, node_fixture_set_up_
     assert_true(view_maturity(node->view, &claim).is_unconfirmed);
     claim.work_expected = work / 32;
     assert_false(view_maturity(node->view, &claim).is_unconfirmed);
-    node->mining.merged.block_template = NULL;
+    node->mining.merged.block_template = nullptr;
 }
 
 static void keep_pair(void *kept, const struct view_pair *pair)

@@ -10,7 +10,7 @@
 static bool explains(const struct node_fixture *fixture, uint32_t miner, const char *words)
 {
     const struct script payout = maker_script(miner);
-    return strstr(view_outlook(fixture->node.view, &payout).explanation, words) != NULL;
+    return strstr(view_outlook(fixture->node.view, &payout).explanation, words) != nullptr;
 }
 
 // Each of the three miners has a third of the work, and the smallest payout is more.

@@ -120,7 +120,7 @@ UNIT_TEST(mark_needs_a_tip_and_stays_unless_it_is_of_another_chain, node_fixture
 {
     struct node_fixture *fixture = *state;
     const struct view *view = fixture->node.view;
-    const struct view_news_reader reader = {.visit = NULL};
+    const struct view_news_reader reader = {.visit = nullptr};
     assert_int_equal(view_each_new_payment(view, COIN_OWN, 3, &reader), -1);
     bury(fixture);
     int64_t deep = view_each_new_payment(view, COIN_OWN, INT64_MAX, &reader);

@@ -88,7 +88,7 @@ UNIT_TEST(first_payment_waits_for_the_window_to_fill)
 // The pool finds a block a day, and a Bitaxe has one, four or ten shares in its window.
 UNIT_TEST(luck_in_the_window_does_not_move_a_rare_payment)
 {
-    struct odds_pool pool = make_pool(NULL, 0);
+    struct odds_pool pool = make_pool(nullptr, 0);
     pool.hashrate = 24e15;
     for (int shares = 1; shares <= 10; shares += 3) {
         const struct odds_miner miner = {1e12, .part = shares / 4.0 / 24000, .ceiling = 1e12};

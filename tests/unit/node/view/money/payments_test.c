@@ -111,7 +111,7 @@ UNIT_TEST(auxiliary_output_belongs_to_each_miner_that_names_its_address, node_fi
     const struct aux_pair pairs[] = {{.payout = maker_script(1), .aux = maker_aux_script(2)},
                                      {.payout = maker_script(2), .aux = maker_aux_script(2)}};
     const struct ledger_block block = {.coin = COIN_AUX, .outputs = outputs, .outputs_count = 2};
-    const struct view_payment_filter filter = {COIN_AUX, NULL, pairs, 2};
+    const struct view_payment_filter filter = {COIN_AUX, nullptr, pairs, 2};
     struct seen seen = {.count = 0};
     assert_int_equal(view_each_block_payment(fixture->node.view, &block, &filter, see, &seen), 2);
     for (size_t i = 0; i < 2; i++) {

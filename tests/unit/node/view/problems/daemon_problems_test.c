@@ -34,7 +34,7 @@ static struct backend **aux_backend(void)
 
 void __wrap_backend_get_view(struct backend *backend, struct backend_view *view)
 {
-    *view = daemons()[backend == NULL || backend == *aux_backend() ? COIN_AUX : COIN_OWN];
+    *view = daemons()[backend == nullptr || backend == *aux_backend() ? COIN_AUX : COIN_OWN];
 }
 
 typeof(feeds_view) __wrap_feeds_view;
@@ -61,7 +61,7 @@ static void see(void *context, const struct view_problem *problem)
         return;
     seen->level = problem->is_error ? ERROR : WARNING;
     seen->fails_health = problem->fails_health;
-    seen->has_cause = strstr(problem->advice, "the cause") != NULL;
+    seen->has_cause = strstr(problem->advice, "the cause") != nullptr;
     assert_true(strlen(problem->advice) > 1);
 }
 
@@ -174,7 +174,7 @@ UNIT_TEST(auxiliary_daemon_without_work_is_a_problem_once_it_is_no_longer_awaite
     aux->daemons[0] =
         (struct daemon_view){.state = DAEMON_DOWN, .is_absent = true, .answered_ms_ago = -1};
     assert_int_equal(find(fixture, PROBLEM_NO_DAEMON, COIN_AUX).level, NONE); // no miner needs it
-    *aux_backend() = NULL;
+    *aux_backend() = nullptr;
 }
 
 UNIT_TEST(warnings_are_those_of_the_first_daemon_that_has_one, node_fixture_set_up_merged,
@@ -257,7 +257,7 @@ UNIT_TEST(daemon_on_a_fork_fails_the_health_check_once_it_stands_still, node_fix
         assert_int_equal(seen.level, WARNING);
         assert_int_equal(seen.fails_health, is_still);
     }
-    own->sources.own = NULL;
+    own->sources.own = nullptr;
 }
 
 static void begin_long_doubt(struct idle_node *node)
