@@ -61,7 +61,7 @@ LIBRARIES = {
 # System headers that PURE may include: no files, no waiting, no clocks.
 PURE_SYSTEM = set(
     "arm_neon.h asm/hwcap.h assert.h cpuid.h ctype.h endian.h errno.h float.h immintrin.h "
-    "inttypes.h limits.h math.h stdalign.h stdarg.h stdatomic.h stdbool.h stddef.h stdint.h "
+    "inttypes.h limits.h math.h stdarg.h stdatomic.h stdckdint.h stddef.h stdint.h "
     "stdio.h stdlib.h string.h strings.h sys/auxv.h sys/queue.h time.h".split()
 )
 IMPURE = re.compile(r"^(sharechain/store/lmdb\w*\.[ch]|node/base/(addresses/ip\.c|thread\.[ch]))$")

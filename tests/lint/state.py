@@ -9,12 +9,12 @@ from parts import part_of
 from tree import Finding, Rule, Tree, line_of, top_level_items
 
 BODY = re.compile(r"\{[^{}]*\}")
-ATTRIBUTE = re.compile(r"__attribute__\s*\(\(.*?\)\)|\b__extension__\b", re.DOTALL)
-NOT_A_VARIABLE = re.compile(r"^(typedef|extern|_Static_assert|static_assert)\b|^$")
-TYPE_ALONE = re.compile(r"^(static\s+)?(struct|union|enum)\b\s*\w*\s*(@\s*)?$")
+ATTRIBUTE = re.compile(r"__attribute__\s*\(\(.*?\)\)|\[\[.*?\]\]|\b__extension__\b", re.DOTALL)
+NOT_A_VARIABLE = re.compile(r"^(typedef|extern|static_assert)\b|^$")
+TYPE_ALONE = re.compile(r"^(static\s+)?(struct|union|enum)\b\s*\w*\s*(: \w+\s*)?(@\s*)?$")
 FUNCTION_POINTER = re.compile(r"\(\s*\*\s*(\w+)")
 FUNCTION_TYPE = re.compile(r"\btypedef\b[^;(]*?(\w+)\s*\([^*]")
-STATIC = re.compile(r"\b(static|_Thread_local)\b")
+STATIC = re.compile(r"\b(static|thread_local)\b")
 
 # Allowed static variables in functions. Tests may use them as scratch space.
 STATICS = {
@@ -128,7 +128,7 @@ RULES = [
             "static const char *name = 0;",
             "static const char *names[] = {0};",
             "static bool (*hook)(int);",
-            "static _Thread_local int a;",
+            "static thread_local int a;",
             "int f(void)\n{\n    static size_t calls;\n    return calls++;\n}",
             "int f(void)\n{\n    static struct { int a; } b = {1};\n}",
             "volatile sig_atomic_t is_stopped;",
@@ -143,9 +143,10 @@ RULES = [
             "typedef int kind(int a);\nkind *find(int b);",
             "__extension__ typedef unsigned __int128 u128;",
             "struct a { int b; };\nenum { X, Y };\nunion c;\nstruct d;",
+            "enum a : uint8_t { B };\nenum [[nodiscard]] c { D };",
             "int f(int a, bool (*b)(int));\nstatic int g(void);",
             "static bool (*const hooks[])(int) = {0};",
-            "_Static_assert(sizeof(int) == 4, 0);",
+            "static_assert(sizeof(int) == 4, 0);",
             "int f(void)\n{\n    static const int a[] = {1};\n    int b = 0;\n    return b;\n}",
         ),
     ),

@@ -195,7 +195,7 @@ add_story(damage 71 6ffe1fffffe00000018 --store damaged)
 #   ledger_repair.c: renew_book without ledger_add_gap
 add_story(read_again 16 6c8200003fe62064200 --store outdated)
 # A backup on a full disk lacks the newest shares.
-#   store/lmdb.c: lmdb_copy passes NULL for `first`
+#   store/lmdb.c: lmdb_copy passes nullptr for `first`
 add_story(117 117 ${by_seed})
 # A restored node announces payments again.
 #   paid_marks.c: paid_marks_note_restore does nothing

@@ -46,11 +46,12 @@ UNIT_TEST(full_array_doubles_and_keeps_its_elements)
 
 UNIT_TEST(array_whose_size_overflows_ends_the_program)
 {
+    volatile size_t count = SIZE_MAX / 8; // the compiler would refuse a constant
     pid_t child = fork();
     if (child == 0) {
         signal(SIGABRT, SIG_DFL);
         if (freopen("/dev/null", "w", stderr) != nullptr)
-            free(memory_resize(nullptr, SIZE_MAX / 8, 16));
+            free(memory_resize(nullptr, count, 16));
         _exit(0);
     }
     int status = 0;

@@ -80,7 +80,7 @@ static enum found trickle_each(struct store *store, const struct store_range *ra
     trickle->attempts++;
     one.visitor = pass_one;
     one.context = trickle;
-    (void)trickle->memory->each(store, &one);
+    assert_int_equal(trickle->memory->each(store, &one), FOUND_YES);
     return FOUND_LATER;
 }
 
