@@ -184,7 +184,7 @@ bool dht_belongs(const struct dht *dht, const struct node_record *record,
 
 // Sends a query. Set purpose, to, has_id_start, method, key, port, search and path. False if too
 // many queries are waiting or the node's key is invalid.
-bool dht_query(struct dht *dht, const struct query *query, struct now now);
+bool dht_query(struct dht *dht, const struct query *given, struct now now);
 void dht_receive_answer(struct dht *dht, const struct endpoint *from,
                         const struct datagram_head *head, struct bytes_view datagram,
                         struct now now);

@@ -98,6 +98,7 @@ bool bencode_is_text(const struct bencode *value, const char *text)
 {
     size_t size = strlen(text);
     return value->kind == BENCODE_STRING && value->content.size == size &&
+           // NOLINTNEXTLINE(clang-analyzer-core.NonNullParamChecker): a read string has its bytes
            memcmp(value->content.data, text, size) == 0;
 }
 

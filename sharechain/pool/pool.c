@@ -538,11 +538,12 @@ static bool parse_line(struct text_span line, struct pool *pool, uint32_t *seen,
     if (!span_to_text(value_span, value, sizeof(value)))
         return fail(error, key, "the value is too long (%zu characters) or contains a zero byte",
                     value_span.size);
-    if (row != nullptr && (*seen >> (row - rows) & 1) != 0)
+    uint32_t bit = row != nullptr ? (uint32_t)1 << (row - rows) : 0;
+    if ((*seen & bit) != 0)
         return fail(error, key, "the key appears twice");
     if (!pool_set(pool, key, value, error))
         return false;
-    *seen |= (uint32_t)1 << (row - rows);
+    *seen |= bit;
     return true;
 }
 

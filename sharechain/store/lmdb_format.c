@@ -56,8 +56,8 @@ struct page_ref {
 };
 
 struct page_node {
-    struct lmdb_item
-        item;             // of a branch: only the key. The value is nullptr if it has its own pages
+    // A branch has only the key. The value is nullptr if it has its own pages.
+    struct lmdb_item item;
     uint64_t page;        // the child of a branch, or the first page of such a value
     uint32_t pages_count; // of such a value, after find_value
 };

@@ -26,7 +26,7 @@ void resume_add(struct session *session);
 void resume_remove(const struct session *session);
 void resume_park(struct session *session); // Keeps a lost session for its miner, and owns it.
 // Restores extranonce and jobs of the lost session with this name (24 hex digits).
-bool resume_adopt(struct session *session, const struct line_value *name);
+bool resume_adopt(struct session *session, const struct line_value *text);
 void resume_expire(struct stratum *stratum, bool is_all);
 
 #endif

@@ -6,6 +6,6 @@
 #define SHOAL_TESTS_SIM_CRYPTO_MODEL_H
 
 // Returns the previous setting.
-bool crypto_model_use(bool is_model);
+bool crypto_model_use(bool is_used);
 
 #endif

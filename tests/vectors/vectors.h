@@ -157,7 +157,7 @@ void vector_outputs_sha256(const struct coinbase_output *outputs, size_t count,
 // Appends a coinbase built from the inputs of coinbase.json: height, extranonce, outputs or
 // outputs_recipe, witness_commitment, and in version 2 also flags and aux. `info` supplies the
 // commitment, and in version 1 aux. If an input is missing, reports it and returns false.
-bool vector_build_coinbase(const struct vector_case *c, struct json_value parts,
+bool vector_build_coinbase(const struct vector_case *c, struct json_value inputs,
                            const struct share_info *info, struct buffer *coinbase);
 // share_info of a case, for a pool of this form.
 bool vector_read_info(const struct vector_case *c, const struct pool *pool,

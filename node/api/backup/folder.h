@@ -45,6 +45,6 @@ bool backup_sync(const char *folder, const char *name, struct error *error);
 void backup_remove_files(const char *folder);
 // Like backup_remove_files, and removes the folder itself.
 void backup_remove_folder(const char *folder);
-bool backup_is_empty(const char *folder);
+bool backup_is_empty(const char *path);
 
 #endif

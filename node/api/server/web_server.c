@@ -150,7 +150,7 @@ static void answer_ready(const struct node_dashboard *dashboard, struct http_rep
 struct health {
     const char *reason; // nullptr: the check passes
     size_t count;
-    const char *codes[PROBLEM_KINDS_COUNT * COINS_COUNT];
+    const char *codes[(size_t)PROBLEM_KINDS_COUNT * COINS_COUNT];
 };
 
 // Takes only code and title: any client may read /healthz, and the texts contain addresses.

@@ -11,8 +11,8 @@ struct http_message {
     uint64_t number;
     size_t size;
     size_t json_at, json_size;
-    uint8_t data[]
-        __attribute__((counted_by(size))); // as a server-sent event; contains the JSON text
+    // A server-sent event, which contains the JSON text.
+    uint8_t data[] __attribute__((counted_by(size)));
 };
 
 static struct http_message *message_of(const struct buffer *text, uint64_t number)

@@ -162,7 +162,7 @@ bool proof_move_to_store(struct chain_proof *proof);
 int64_t proofs_lowest_header(const struct chain_port *port);
 
 // follow.c.
-enum found port_proof_accept(void *context, const struct chain_proof *proof,
+enum found port_proof_accept(void *context, const struct chain_proof *proven,
                              struct chain_plan *plan, struct now now);
 enum chain_fetch port_proof_fetched(struct chain_proof *proof, struct now now);
 // Logs deep forks, and discards the other chain if no proof continues it.

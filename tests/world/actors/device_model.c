@@ -13,7 +13,8 @@
                       .return_s = 120,                                                             \
                       .job_wait_s = 90}
 #define NERD(mask)                                                                                 \
-    .habits = {.keeps_counter = true, .ticket_mask = (mask)}, .switching = {FAILOVER_NERDQAXE}
+    .habits = {.keeps_counter = true, .ticket_mask = (mask)},                                      \
+    .switching = {.failover = FAILOVER_NERDQAXE}
 // Read in ESP-Miner. No version leaves a silent pool within ten minutes.
 #define BITAXE(family, lag_s, shares)                                                              \
     .extranonce2_min = 2, .habits = {.ticket_mask = 256, .job_lag_s = (lag_s)},                    \

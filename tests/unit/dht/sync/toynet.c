@@ -259,7 +259,8 @@ static bool step(struct sync_toynet *toynet, int64_t until_ms)
     int64_t next = next_ms(toynet);
     if (next > until_ms)
         return false;
-    assert(++toynet->steps < STEPS_MAX);
+    toynet->steps++;
+    assert(toynet->steps < STEPS_MAX);
     if (next > toynet->ms)
         toynet->ms = next;
     if (flights_next_ms(&toynet->flights) <= toynet->ms) {

@@ -529,7 +529,7 @@ static void assert_chances(const struct payout_weight weights[4], struct payout_
         free(lines);
     }
     for (size_t i = 0; i < 4; i++)
-        assert_true(surplus[i] > -TOLERANCE && surplus[i] < TOLERANCE);
+        assert_true(surplus[i] > -(double)TOLERANCE && surplus[i] < (double)TOLERANCE);
 }
 
 UNIT_TEST(explained_chance_is_the_frequency_of_an_output_in_each_branch)
