@@ -23,14 +23,18 @@ if(NOT SHOAL_FUZZ)
     -Wlogical-op -Wjump-misses-init)
 endif()
 
-# Another version may have new warnings, which must not stop a build.
+# Another version, or the libraries of another system, may bring warnings, which must not stop a
+# build.
 set(tested_compilers "GNU 16.2" "Clang 22.1")
+set(tested_systems "debian 12" "debian 13")
+cmake_host_system_information(RESULT system QUERY DISTRIB_INFO)
 
 if(NOT DEFINED SHOAL_WERROR)
   string(REGEX MATCH "^[0-9]+\\.[0-9]+" compiler_version "${CMAKE_C_COMPILER_VERSION}")
   # A warning never stops an installation. The code that sanitizers put into expressions makes gcc
   # warn of conversions that the source does not have.
   if("${CMAKE_C_COMPILER_ID} ${compiler_version}" IN_LIST tested_compilers
+      AND "${system_ID} ${system_VERSION_ID}" IN_LIST tested_systems
       AND NOT (CMAKE_BUILD_TYPE STREQUAL Release OR SHOAL_SANITIZE OR SHOAL_TSAN))
     set(SHOAL_WERROR ON)
   else()

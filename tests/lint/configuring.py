@@ -14,6 +14,7 @@ COMPILERS = [
     ("GNU", "16.3.0", "CMAKE_BUILD_TYPE=Debug", False),
     ("GNU", "16.2.0", "CMAKE_BUILD_TYPE=Release", False),
     ("GNU", "16.2.0", "SHOAL_WERROR=OFF", False),
+    ("GNU", "16.2.0", "CMAKE_SYSROOT=ubuntu", False),
     ("GNU", "99.1.0", "SHOAL_WERROR=ON", True),
     ("GNU", "15.2.0", "CMAKE_BUILD_TYPE=Debug", None),
     ("GNU", "99.1.0", "SHOAL_FUZZ=ON", None),
@@ -28,6 +29,7 @@ PRINT_OPTIONS = """cmake_minimum_required(VERSION 4.4)
 function(add_compile_options)
   message("${ARGV}")
 endfunction()
+cmake_path(ABSOLUTE_PATH CMAKE_SYSROOT BASE_DIRECTORY ${CMAKE_CURRENT_LIST_DIR})
 include(node/compiler.cmake)
 """
 # The only modules that pkg-config has, and what the one message must contain then.
@@ -50,9 +52,13 @@ def cmake(folder: pathlib.Path, *arguments: str) -> str:
 def check_warnings(folder: pathlib.Path) -> Iterator[str]:
     script = folder / "options.cmake"
     script.write_text(PRINT_OPTIONS, encoding="utf-8")
+    for system, release in {"debian": "13", "ubuntu": "24.04"}.items():
+        (folder / system / "etc").mkdir(parents=True)
+        (folder / system / "etc/os-release").write_text(f'ID={system}\nVERSION_ID="{release}"\n')
     for name, version, setting, is_strict in COMPILERS:
         compiler = [f"-DCMAKE_C_COMPILER_ID={name}", f"-DCMAKE_C_COMPILER_VERSION={version}"]
-        options = cmake(folder, *compiler, f"-D{setting}", "-P", str(script))
+        options = cmake(folder, *compiler, "-DCMAKE_SYSROOT=debian", f"-D{setting}",
+                        "-P", str(script))
         if (None if "CMake Error" in options else "-Werror" in options) != is_strict:
             yield f"{name} {version} with {setting} gets the wrong options: {options}"
 
