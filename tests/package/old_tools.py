@@ -37,7 +37,9 @@ def test(checks: Checks, folder: pathlib.Path) -> None:
     for name, version in OLD.items():
         (folder / name).write_text(f"#!/bin/sh\necho '{version}'\n")
         (folder / name).chmod(0o755)
-    environment = {**os.environ, "PATH": f"{folder}:{os.environ['PATH']}"}
+    (folder / "apt.conf").write_text('APT::Default-Release "bookworm";\n')  # as some owners have
+    environment = {**os.environ, "PATH": f"{folder}:{os.environ['PATH']}",
+                   "APT_CONFIG": str(folder / "apt.conf")}
     before = sources()
 
     def check_build(name: str, downloads: bool) -> None:

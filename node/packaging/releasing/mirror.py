@@ -71,6 +71,7 @@ class Mirror:
         (folder / "status").touch()
         (folder / "apt.conf").write_text(f"""
             #clear APT::Architectures;
+            #clear APT::Default-Release;
             #clear APT::Update::Post-Invoke;
             #clear APT::Update::Post-Invoke-Success;
             #clear Acquire::IndexTargets::deb::DEP-11;

@@ -4,6 +4,7 @@ The programs need their release's C library, so each runs with the loader and th
 were unpacked with it. The programs that gcc builds still use those of this system, or of a sysroot.
 """
 
+import contextlib
 import fcntl
 import os
 import pathlib
@@ -28,8 +29,10 @@ exec "$bin/{triplet}-gcc-16" -B "$bin" -fno-use-linker-plugin "$@"'''
 
 
 def write_script(path: pathlib.Path, text: str) -> None:
-    path.write_bytes(os.fsencode(f"#!/bin/sh\n{text}\n"))
-    path.chmod(0o755)
+    new = path.with_name(f"{path.name}.{os.getpid()}")  # a build may be running the old one
+    new.write_bytes(os.fsencode(f"#!/bin/sh\n{text}\n"))
+    new.chmod(0o755)
+    new.replace(path)
 
 
 def wrap_programs(root: pathlib.Path) -> None:
@@ -50,13 +53,16 @@ def wrap_programs(root: pathlib.Path) -> None:
 def provide(root: pathlib.Path, suite: str, names: list[str]) -> list[Package]:
     """Brings root up to date with these packages, whose programs then run in it."""
     architecture = output("dpkg", "--print-architecture").strip()
-    packages = Mirror(FOLDER / "apt" / suite, suite, architecture).download(names)
-    ready, programs = root / READY, root / "usr/bin"
-    if ready.resolve() != programs.resolve():
-        shutil.rmtree(root, ignore_errors=True)
-    if unpack(packages, root):
-        wrap_programs(root)
-        ready.symlink_to(programs)
+    BIN.mkdir(parents=True, exist_ok=True)
+    with (FOLDER / "lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)  # the demo and the tests may start at once
+        packages = Mirror(FOLDER / "apt" / suite, suite, architecture).download(names)
+        ready, programs = root / READY, root / "usr/bin"
+        if ready.resolve() != programs.resolve():
+            shutil.rmtree(root, ignore_errors=True)
+        if unpack(packages, root):
+            wrap_programs(root)
+            ready.symlink_to(programs)
     return packages
 
 
@@ -89,17 +95,14 @@ def add_gcc() -> None:
 def add_cmake() -> None:
     provide(FOLDER / "cmake", CMAKE_SUITE, [f"cmake/{CMAKE_SUITE}"])
     for name in ["cpack", "ctest", "cmake"]:
-        if not (BIN / name).is_symlink():
+        with contextlib.suppress(FileExistsError):
             (BIN / name).symlink_to(f"../cmake/{READY}/{name}")
 
 
 def main(tools: list[str]) -> None:
-    BIN.mkdir(parents=True, exist_ok=True)
-    with (FOLDER / "lock").open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)  # the demo and the tests may start at once
-        for tool in tools:
-            {"gcc": add_gcc, "cmake": add_cmake}[tool]()
-            print("toolchain: unpacked", output(BIN / tool, "--version").splitlines()[0])
+    for tool in tools:
+        {"gcc": add_gcc, "cmake": add_cmake}[tool]()
+        print("toolchain: unpacked", output(BIN / tool, "--version").splitlines()[0])
 
 
 if __name__ == "__main__":
