@@ -90,6 +90,12 @@ class Tiers(unittest.TestCase):
         self.assertEqual(calls["unit-slow"][calls["unit-slow"].index("-E") + 1],
                          calls["matrices"][calls["matrices"].index("-R") + 1])
 
+    def test_steps_that_divide_a_label_have_all_of_it(self) -> None:
+        calls = {step.name: step.commands[0] for step in chosen("--full")}
+        for rest, part in ("asan", "asan-scenes"), ("asan-long-1", "asan-long-2"):
+            self.assertEqual([calls[rest][calls[rest].index(word) + 1] for word in ("-L", "-E")],
+                             [calls[part][calls[part].index(word) + 1] for word in ("-L", "-R")])
+
     def test_release_begins_with_what_users_install(self) -> None:
         names = [step.name for step in chosen("--release")]
         self.assertEqual(names[:3], ["build", "release", "package"])

@@ -114,6 +114,7 @@ VERSION = version_number((ROOT / "CMakeLists.txt").read_text(encoding="utf-8"))
 PROGRAMS = ["all", "testnet/all"]
 # tests/speeds.cmake explains the labels, such as short and tsan_core.
 WORLD = "^world_"
+SECOND_HALF = "^world_[n-z]"  # of the time of the label long
 WITHOUT_THREADS = "^(dht|sharechain|standings|stratum)_"
 # --release has this part of a long run, and --all has the rest.
 V2_CORE = ("^world_(cash|connect|extranonce|fallback|job_time|merged|needs|screening|split|"
@@ -200,13 +201,15 @@ FULL = [
     # No pass is kept: the step chooses its files by the history, and has a cache of its own.
     Step("tidy", ["build"], [[TIDY, "--recent"]], is_patient=True, packages=["lint"], reads=()),
     ctest("world-long", "tools-build", "dev", "-L", "long_world"),
-    ctest("asan-long", "asan-build", "asan", "-L", "long$"),
+    ctest("asan-long-1", "asan-build", "asan", "-L", "long$", "-E", SECOND_HALF),
+    ctest("asan-long-2", "asan-build", "asan", "-L", "long$", "-R", SECOND_HALF),
     ctest("asan-medium", "asan-build", "asan", "-L", "medium"),
     ctest("asan-scenes", "asan-build", "asan", "-L", "short", "-R", WORLD),
     ctest("asan", "asan-build", "asan", "-L", "short", "-E", WORLD),
 ]
 # The slowest steps of --full, in groups of similar time. --turn runs only one of the groups.
-TURNS = [["unit-slow"], ["world-long", "sim"], ["asan-long"], ["asan-medium", "asan-scenes"]]
+TURNS = [["unit-slow"], ["world-long"], ["asan-long-1"], ["asan-long-2", "asan-scenes"],
+         ["asan-medium", "sim"]]
 INSTALLED = [
     Step("release", ["build"], [["node/packaging/release"], ["tests/package/release"]],
          packages=[*E2E_PACKAGES, "release", "cross", "package-test"], npm=["tests/e2e"]),
