@@ -51,7 +51,8 @@ PASSAGES = [
         "docs/start/install.md",
         """There are no downloads yet, so you build shoal from your copy of its source code. Work in
         the *source folder*, which contains `CMakeLists.txt` and the README. The build installs any
-        missing tools with sudo, and takes a few minutes. For the archive or the container, first
+        missing tools with sudo, downloads a [newer compiler](../reference/platforms.md#compiler) if
+        necessary, and takes a few minutes. For the archive or the container, first
         [build the release files](../reference/platforms.md#release-files). Replace `VERSION` below
         with the number in their names.""",
         "Download the file for your system from the\n"
