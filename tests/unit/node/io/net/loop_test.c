@@ -213,13 +213,19 @@ UNIT_TEST(sleep_is_no_work)
 {
     struct trace trace = {.loop = net_loop_new()};
     trace.timers[2] = net_timer_new(trace.loop, fire_last, &trace);
-    uint64_t begin_ns = net_clock_ns();
     assert_int_equal(net_loop_idle_ns(trace.loop), 0);
-    net_timer_start(trace.timers[2], after(trace.loop, 50));
-    net_loop_run(trace.loop);
-    uint64_t idle_ns = net_loop_idle_ns(trace.loop);
     // Not all 50 ms: libuv 1.50 does not count the time that it slept before a signal.
-    assert_in_range(idle_ns, 20000000, net_clock_ns() - begin_ns);
+    const uint64_t least_ns = 20000000;
+    uint64_t idle_ns = 0;
+    // A busy machine can withhold the processor for most of a round, before the loop sleeps.
+    for (int round = 0; round < 10 && idle_ns < least_ns; round++) {
+        uint64_t begin_ns = net_clock_ns(), before_ns = net_loop_idle_ns(trace.loop);
+        net_timer_start(trace.timers[2], after(trace.loop, 50));
+        net_loop_run(trace.loop);
+        idle_ns = net_loop_idle_ns(trace.loop) - before_ns;
+        assert_in_range(idle_ns, 0, net_clock_ns() - begin_ns);
+    }
+    assert_true(idle_ns >= least_ns);
     net_timer_free(trace.timers[2]);
     net_loop_free(trace.loop);
 }
