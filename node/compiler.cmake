@@ -16,6 +16,14 @@ if(NOT CMAKE_C_COMPILER_ID STREQUAL wanted_id
     "${CMAKE_C_COMPILER} is ${CMAKE_C_COMPILER_ID} ${CMAKE_C_COMPILER_VERSION}.\n${tools_remedy}")
 endif()
 
+# With a space in the compiler's path, CMake misreads its link line and the linker's list of inputs.
+# It would miss the system's libraries, and link all programs again in each build.
+if(CMAKE_C_COMPILER MATCHES " ")
+  execute_process(COMMAND ${CMAKE_C_COMPILER} -print-multiarch
+    OUTPUT_VARIABLE CMAKE_LIBRARY_ARCHITECTURE OUTPUT_STRIP_TRAILING_WHITESPACE)
+  set(CMAKE_LINK_DEPENDS_USE_LINKER OFF)
+endif()
+
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wstrict-prototypes
   -Wmissing-prototypes -Wcast-qual -Wvla -Wundef)
 if(NOT SHOAL_FUZZ)

@@ -28,7 +28,7 @@ def install(command: Command) -> None:
     finally:
         process.wait()  # after Ctrl-C, it ends as soon as that is safe
     if process.returncode != 0:
-        raise Failure("the programs cannot be built without these packages")
+        raise Failure("the programs cannot be built, for the reason above")
 
 
 def run_step(what: str, command: Command, log: TextIO) -> None:

@@ -7,10 +7,12 @@ import shutil
 from checks import ROOT, Checks, run
 
 OLD = {"gcc": "gcc (Debian 12.2.0-14) 12.2.0", "gcc-16": "", "cmake": "cmake version 3.25.1"}
-PROJECT = """cmake_minimum_required(VERSION 4.4)
+PROJECT = f"""cmake_minimum_required(VERSION 4.4)
 project(sample C)
+include("{ROOT}/node/compiler.cmake")
+find_library(ZLIB z REQUIRED)
 add_executable(sample sample.c)
-target_link_libraries(sample z)
+target_link_libraries(sample ${{ZLIB}})
 """
 SAMPLE = """#include <stdio.h>
 #include <string.h>
@@ -51,6 +53,8 @@ def test(checks: Checks, folder: pathlib.Path) -> None:
     check_build("an old system builds C23 with the unpacked tools, and its own libraries", True)
     checks.check("the program has no path into them",
                  "toolchain" not in run("readelf", "-dl", top / "build/sample").stdout)
+    checks.check("a build without a change has no work",
+                 "Linking" not in run("ninja", "-n", "-C", top / "build").stdout)
     check_build("the second build downloads nothing", False)
     top = top.rename(folder / "moved")
     check_build("a checkout that has moved gets working tools again", True)

@@ -57,6 +57,8 @@ def provide(root: pathlib.Path, suite: str, names: list[str]) -> list[Package]:
     with (FOLDER / "lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)  # the demo and the tests may start at once
         packages = Mirror(FOLDER / "apt" / suite, suite, architecture).download(names)
+        for cache in FOLDER.glob("apt/*/*pkgcache.bin"):  # 180 MB, which apt makes again
+            cache.unlink()
         ready, programs = root / READY, root / "usr/bin"
         if ready.resolve() != programs.resolve():
             shutil.rmtree(root, ignore_errors=True)
