@@ -82,6 +82,7 @@ struct config {
     char leave_pool[65];         // the id of a pool that `pool` may replace, or its beginning
     char data[CONFIG_TEXT_SIZE]; // the data directory
     char node_name[CONFIG_NODE_NAME_SIZE]; // "" if not set
+    bool is_one_of_several;                // the setting `site`; see config_is_site
     struct config_list seed;               // "host:port/key"
     bool is_first_node;                    // first node of its pool (--first-node)
     char secret[65];                       // 64 hex digits, or ""
@@ -158,7 +159,8 @@ bool config_is_complete(const struct config *config);
 // Whether visitors without a role, and owners of miners, may see the node's name. Operators often
 // choose a host name, so it is hidden if the node has guests or may hide its IP address.
 bool config_is_name_public(const struct config *config);
-// True for a node of a site. Its miners have other nodes to go to.
+// True for a node of a site, whose miners have other places to go to: it is one of several nodes,
+// or behind a load balancer.
 bool config_is_site(const struct config *config);
 // True if the node may borrow templates for each coin whose daemons have none. The default follows
 // `secret`, so a running node keeps it until the restart that changes the secret.

@@ -19,8 +19,9 @@
 // Settings whose values are harmless, and those that are harmless with labels. Any other setting
 // appears only with its name.
 static const char plain_settings[] =
-    " rendezvous first-node setup upnp daemon-poll aux-daemon-poll aux-required borrow-templates "
-    "lend-templates peer-entry peer-proof peer-inbound peer-outbound stratum-connections "
+    " site rendezvous first-node setup upnp daemon-poll aux-daemon-poll aux-required "
+    "borrow-templates lend-templates peer-entry peer-proof peer-inbound peer-outbound "
+    "stratum-connections "
     "stratum-connections-per-address stratum-difficulty stratum-difficulty-min stratum-public "
     "stratum-shares-per-minute stratum-version-mask upstream-share upstream-after upstream-back "
     "http-plain http-public devices temperature-limit notify-away log-level log-format ";

@@ -13,10 +13,11 @@ shoal:
     # How long a node may take until it serves miners.
     shoal_wait_s: 900
 
-    # Replaces /etc/shoal/shoal.conf. The pool is a public one, or an invitation. A single node gets
-    # no name, so that it raises the alarm for a worker that does not return after a restart.
+    # Replaces /etc/shoal/shoal.conf. The pool is a public one, or an invitation. A single node does
+    # not set "site", so that it raises the alarm for a worker that does not return after a restart.
     shoal_config: |
-      node-name = {{ inventory_hostname if groups.shoal | length > 1 else '' }}
+      node-name = {{ inventory_hostname }}
+      site = {{ 1 if groups.shoal | length > 1 else 0 }}
       pool = bitcoin
       daemon = http://user:password@10.0.0.2:8332
       seed = {{ groups.shoal | map('extract', hostvars, 'ansible_host') | join(', ') }}

@@ -31,8 +31,8 @@ bool view_address_change(const struct view *view, struct error *text)
     char known[IP_TEXT_SIZE], present[IP_TEXT_SIZE];
     // With these settings, miners do not use the address of this machine or container, or may have
     // moved to another node of their site.
-    if (!home->is_lost || config->node_name[0] != '\0' || config->stratum_address[0] != '\0' ||
-        config->stratum_listen_proxied.count > 0 || view_own_miners(view).mining > 0)
+    if (!home->is_lost || config_is_site(config) || config->stratum_address[0] != '\0' ||
+        view_own_miners(view).mining > 0)
         return false;
     ip_to_text(&home->known, known);
     ip_to_text(&home->present, present);

@@ -35,8 +35,8 @@ static const char *explain_site(const struct problem_search *search)
     bool would_be_solo = work->plan.reason == REASON_NOT_SYNCED || work->plan.reason == REASON_DISK;
     if (!would_be_solo || work->plan.coins[COIN_OWN].source != WORK_SOURCE_DAEMON)
         return "";
-    return search->view->config->node_name[0] != '\0'
-               ? "A node with a name (node-name) gives no solo jobs. "
+    return search->view->config->is_one_of_several
+               ? "A node of a site (site = 1) gives no solo jobs. "
                : "A node behind a load balancer (stratum-listen-proxied) gives no solo jobs. ";
 }
 

@@ -236,7 +236,7 @@ export const seeds = {
                 secret: isPrivate ? 'Empty keeps the stored one.' : 'Empty: the node creates one.',
                 new_secret: 'Removes a member: only nodes with your new invitation can connect.',
                 first_node: 'Only if all other members have left for good: the node mines for the pool ' +
-                    'without them. This ends when a member connects, unless the node has a name or ' +
-                    'a load balancer.' } };
+                    'without them. This ends when a member connects, unless the node is part of ' +
+                    'a site.' } };
     },
 };

@@ -101,7 +101,7 @@ WORLD_TEST(node_that_has_never_had_work_checks_nothing)
     struct scene scene = scene_prepare(world);
     shoal_configure(scene.node, "seed = %s:%d", host_ip(world_host(world, "absent")),
                     SHOAL_PEER_PORT);
-    shoal_configure(scene.node, "first-node = 0\nnode-name = one");
+    shoal_configure(scene.node, "first-node = 0\nsite = 1");
     shoal_start(scene.node);
     world_advance(world, 2 * MINUTE);
     assert_false(has_work(scene.node));

@@ -121,13 +121,23 @@ WORLD_TEST(member_without_a_full_node_waits_for_the_others)
 
 WORLD_TEST(node_of_a_site_keeps_first_node_and_otherwise_sends_its_miners_away)
 {
-    struct club club = begin(world, "node-name = one");
+    struct club club = begin(world, "site = 1");
     shoal_stop(club.friend);
     assert_starts_with(club.founder, "pool");
     shoal_configure(club.founder, "first-node = 0");
     assert_starts_with(club.founder, "none");
     world_advance(world, MINUTE);
-    assert_contains(text_at(shoal_ask(club.founder, "status"), "alerts.0.text"), "node-name");
+    assert_contains(text_at(shoal_ask(club.founder, "status"), "alerts.0.text"), "site = 1");
+}
+
+WORLD_TEST(name_changes_nothing_for_a_member_that_is_alone)
+{
+    struct club club = begin(world, "node-name = one");
+    shoal_stop(club.friend);
+    coin_daemon_mine(club.scene.daemon, 1); // ends the doubt
+    world_advance(world, 3 * MINUTE);
+    assert_true(has_jobs(club.founder, "solo"));
+    assert_starts_with(club.founder, "solo");
 }
 
 WORLD_TEST(first_node_ends_at_a_public_node_too)
@@ -186,7 +196,7 @@ WORLD_TEST(members_that_are_apart_mine_solo_after_two_minutes)
 
 WORLD_TEST(node_of_a_site_stays_synced_without_peers)
 {
-    struct club club = begin(world, "node-name = one");
+    struct club club = begin(world, "site = 1");
     shoal_configure(club.founder, "first-node = 0");
     shoal_stop(club.founder);
     shoal_start(club.founder);
@@ -330,7 +340,7 @@ WORLD_TEST(renewed_first_node_ends_with_a_change_of_pool)
 
 WORLD_TEST(site_turns_first_node_off_in_settings_also_after_the_command)
 {
-    struct club club = found(scene_prepare(world), "node-name = one");
+    struct club club = found(scene_prepare(world), "site = 1");
     shoal_run(club.founder, "first-node on");
     save(club.founder, "seeds", "'first_node':'0','rendezvous':'0','seeds':'friend'");
     assert_false(is_first_node(club.founder));

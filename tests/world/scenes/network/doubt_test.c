@@ -8,7 +8,7 @@
 
 #define LINK_BITS 0x1f7fffffu // harder than all links of these scenes
 #define FALL_BACK "upstream-url = other:3333"
-#define SITE      "node-name = large" // so that only a doubt ends its pool jobs
+#define SITE      "site = 1" // so that only a doubt ends its pool jobs
 
 // Two members, each with a full node. New blocks reach that of the small one first. That one is a
 // site, and so mines for the pool without peers, as two members would.
@@ -21,7 +21,7 @@ struct club {
 static struct club begin(struct world *world, const char *settings)
 {
     struct club club = {world, scene_prepare(world), .hook = inbox_new(world, "hook")};
-    shoal_configure(club.small.node, "node-name = small");
+    shoal_configure(club.small.node, "site = 1");
     scene_start(&club.small);
     scene_wake_pool(&club.small);
     club.large = club.small;

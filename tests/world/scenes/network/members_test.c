@@ -205,7 +205,7 @@ WORLD_TEST(site_keeps_mining_with_a_new_secret_unless_its_chain_is_outdated)
     struct shoal *founder = club.nodes[FOUNDER];
     world_advance(world, 10 * MINUTE);
     shoal_stop(founder);
-    shoal_configure(founder, "node-name = one\nsecret = %s", shoal_run(founder, "pool secret"));
+    shoal_configure(founder, "site = 1\nsecret = %s", shoal_run(founder, "pool secret"));
     shoal_start(founder);
     world_advance(world, 5 * MINUTE);
     assert_true(mints(founder));

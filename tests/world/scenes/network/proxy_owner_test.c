@@ -131,7 +131,7 @@ WORLD_TEST(wrong_proxy_is_the_reason_why_miners_mine_solo_or_wait)
     assert_string_equal(
         text_at(shoal_ask(node, "status"), "banner.text"),
         "The proxy does not speak SOCKS5. Miners mine solo. A block pays only its finder.");
-    shoal_configure(node, "node-name = one");
+    shoal_configure(node, "site = 1");
     shoal_reload(node);
     world_until(world, truth_at(shoal_ask(node, "status"), "stratum.is_paused"), MINUTE);
     struct json_value banner = value_at(shoal_ask(node, "status"), "banner");

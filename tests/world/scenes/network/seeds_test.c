@@ -55,7 +55,7 @@ WORLD_TEST(seed_that_does_not_answer_is_named_to_operators_only)
     assert_contains(advice_of(member), "for UDP as well as TCP");
     assert_contains(shoal_try(member, "status").out, "node:8400");
     assert_string_equal(text_at(shoal_ask(member, "status"), "choice.jobs"), "solo");
-    shoal_configure(member, "node-name = one");
+    shoal_configure(member, "site = 1");
     shoal_reload(member);
     world_until(world, truth_at(shoal_ask(member, "status"), "stratum.is_paused"), MINUTE);
     assert_null(strstr(shoal_try(member, "status").out, "not served:")); // the banner says why

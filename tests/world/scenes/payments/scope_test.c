@@ -15,7 +15,7 @@ static struct scene begin_named(struct world *world, const char *settings)
 {
     struct scene scene = scene_prepare(world);
     shoal_configure(scene.node,
-                    "node-name = " NAME "\nnotify-away = 1\n"
+                    "node-name = " NAME "\nsite = 1\nnotify-away = 1\n"
                     "notify = http://hook/, owners ntfy+http://ntfy\n%s",
                     settings);
     scene_start(&scene);
@@ -178,7 +178,7 @@ WORLD_TEST(lone_node_raises_the_alarm_for_a_worker_that_dies_in_a_restart)
 {
     struct inbox *hook = inbox_new(world, "hook");
     struct scene scene = begin_named(world, "stratum-public = 0");
-    shoal_configure(scene.node, "node-name =");
+    shoal_configure(scene.node, "site = 0"); // its name stays
     for (int i = 0; i < 2; i++) {
         restart(scene.node);
         world_advance(world, 4 * MINUTE);

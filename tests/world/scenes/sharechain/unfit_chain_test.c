@@ -56,7 +56,7 @@ static void suffer(struct world *world, bool *fault, const char *reason, const c
     world_advance(world, (fault == &lacks_window ? 6 : 40) * SECOND);
     assert_string_equal(text_at(shoal_ask(scene.node, "status"), "choice.jobs"), "pool");
 
-    shoal_configure(scene.node, "node-name = one");
+    shoal_configure(scene.node, "site = 1");
     shoal_reload(scene.node);
     world_advance(world, SECOND);
     *fault = true;
