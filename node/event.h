@@ -6,6 +6,7 @@
 #ifndef SHOAL_NODE_EVENT_H
 #define SHOAL_NODE_EVENT_H
 
+#include "node/base/time.h"
 #include <stdint.h>
 
 struct hash256;
@@ -29,15 +30,17 @@ enum event_kind {
     EVENT_PEER_UP,        // a peer has connected
     EVENT_PEER_DOWN,      // a peer has disconnected
     EVENT_CHAIN_REPLACED, // another chain has replaced the own one
-    EVENT_DEEP_FORK,      // the own chain has switched to a branch from long ago
+    EVENT_DEEP_FORK,      // a change of branch has cost credit, or has left very many links
     EVENT_SELF_CHECK,     // the self-check of a coin has changed state
     EVENT_TRACE,          // a new or found block has passed its stages
 };
 
 struct fork_loss {
     uint64_t links_left;
-    double lost_part; // fraction of the owner's work in the last `levels`; NaN: unknown
-    int64_t levels;
+    // Fractions of the miners' work since that time
+    double lost_part;     // NaN: unknown
+    double lost_aux_part; // it has lost only its auxiliary credit
+    struct wall_time since;
 };
 
 struct event {

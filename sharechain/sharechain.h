@@ -36,8 +36,9 @@ struct sharechain;
 
 struct new_tip {
     struct hash256 id;
-    uint32_t depth; // links of the old chain that were abandoned; 0 if it only grew
-    bool is_own;    // as in struct new_share
+    uint32_t depth;        // links of the old chain that were abandoned; 0 if it only grew
+    struct hash256 before; // the previous best link, unless is_replaced
+    bool is_own;           // as in struct new_share
     // Another chain took the place of the old one. All its links are new, and their shares were not
     // reported by share_became_valid.
     bool is_replaced;
@@ -194,6 +195,22 @@ enum share_credit {
     SHARE_CREDITS_COUNT
 };
 enum share_credit sharechain_share_credit(const struct sharechain *chain, const struct hash256 *id);
+
+// What the change from another branch to the best chain has cost some payout scripts.
+struct branch_loss {
+    uint32_t links_left;
+    uint32_t time;   // of the first link that was left
+    double all;      // weight of their shares since the fork
+    double lost;     // the part that has lost all credit
+    double lost_aux; // the part that has lost only its auxiliary credit
+    bool is_open;    // the next link can still credit a share that the other branch credited
+};
+typedef bool script_filter(void *context, const struct script *script);
+// Compares the branch that ends at the link `left` with the best chain. False if that link is
+// unknown or on the best chain. The cost is one look at each share of the branch.
+bool sharechain_branch_loss(const struct sharechain *chain, const struct hash256 *left,
+                            script_filter *is_wanted, void *context, struct branch_loss *loss);
+
 // Visits every valid share that the best chain has not credited and can still include, in no
 // particular order.
 void sharechain_each_loose(const struct sharechain *chain,

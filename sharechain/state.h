@@ -461,6 +461,8 @@ void links_append(struct sharechain *chain, struct link *link);
 // credited.
 bool grain_is_wanted(const struct sharechain *chain, const struct entry *grain,
                      struct link *anchor);
+// The link of the chain of `tip` that credits the share; nullptr if there is none.
+const struct link *entry_crediting_link(const struct entry *entry, struct link *tip);
 // True if a link with this tip gives the grain no auxiliary credit.
 bool grain_is_late_for_aux(const struct entry *grain, const struct header_node *tip);
 // The part of a grain's weight that goes to the including link.

@@ -34,26 +34,18 @@ static void report_end(struct chain_news *news)
     news->is_progress_logged = false;
 }
 
-static void report_change(const struct chain_news *news, enum event_kind kind, uint64_t links_left)
+// The old chain is gone, so only the samples of the credit watch show the loss.
+// node/mining/chain_port logs the replacement itself.
+static void report_replacement(const struct chain_news *news, uint64_t links_left, struct now now)
 {
-    const struct credit_figures loss = credit_watch_present_loss(news->credit);
-    if (loss.lost_samples > 0)
+    const struct credit_figures figures = credit_watch_present_loss(news->credit);
+    int64_t span_ms = 1000 * (figures.levels + 1) * news->core->pool->chain->spacing;
+    const struct fork_loss loss = {
+        .links_left = links_left, .lost_part = figures.lost_part, .since = {now.wall.ms - span_ms}};
+    if (figures.lost_samples > 0)
         log_event(news->core->log, LOG_WARN, "credit", "own work has no credit on the new chain",
-                  LOG_NUMBER("lost_part", loss.lost_part), LOG_I64("levels", loss.levels));
-    core_publish(news->core,
-                 &(struct event){.kind = kind, .fork = {links_left, loss.lost_part, loss.levels}});
-}
-
-static void report_changes(const struct chain_news *news, const struct swarm_progress *progress)
-{
-    // node/mining/chain_port logs a replacement.
-    if (progress->replacements > news->seen.replacements)
-        report_change(news, EVENT_CHAIN_REPLACED, progress->links_left);
-    if (progress->deep_forks == news->seen.deep_forks)
-        return;
-    log_event(news->core->log, LOG_WARN, "sharechain", "switched to a branch after a deep fork",
-              LOG_U64("links_left", progress->links_left));
-    report_change(news, EVENT_DEEP_FORK, progress->links_left);
+                  LOG_NUMBER("lost_part", figures.lost_part), LOG_I64("levels", figures.levels));
+    core_publish(news->core, &(struct event){.kind = EVENT_CHAIN_REPLACED, .fork = loss});
 }
 
 void chain_news_look(struct chain_news *news, const struct swarm_progress *progress, struct now now)
@@ -62,7 +54,8 @@ void chain_news_look(struct chain_news *news, const struct swarm_progress *progr
         report_progress(news, progress, now);
     else if (news->seen.is_behind)
         report_end(news);
-    report_changes(news, progress);
+    if (progress->replacements > news->seen.replacements)
+        report_replacement(news, progress->links_left, now);
     news->seen = *progress;
 }
 

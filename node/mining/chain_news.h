@@ -1,5 +1,5 @@
 // Reports on the share-chain. Sync progress goes to the log and to systemd's status. A replaced
-// chain or a deep fork is published as an event.
+// chain is published as an event; fork_watch.h does that for a change of branch.
 //
 // mining.c calls it at the end of each turn of the loop. The figures come from node/mining/swarm.
 #ifndef SHOAL_NODE_MINING_CHAIN_NEWS_H

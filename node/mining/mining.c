@@ -33,6 +33,7 @@ static void on_tip_changed(void *context, const struct new_tip *tip)
                   LOG_U64("grains", link.grains_count), LOG_U64("links_left", tip->depth));
     }
     swarm_tip_changed(mining->swarm);
+    fork_watch_tip_changed(&mining->forks, tip, net_loop_now(mining->core->loop));
     core_publish(mining->core, &(struct event){.kind = EVENT_LINK, .link = tip});
     if (!work_is_alone(&mining->work) && // solo jobs depend on no link, and a sync brings many
         surge_wants_job(&mining->work.surge, mining->work.mint,
@@ -169,6 +170,7 @@ void mining_init(struct mining *mining, struct node_core *core, struct books *bo
         init_coin(mining, coin);
     own_credit_init(&mining->credit, core, &mining->work);
     mining->chain_news = (struct chain_news){.core = core, .credit = &mining->credit.watch};
+    mining->forks.core = core;
     mining->clock =
         (struct node_clock){.core = core, .swarm = swarm, .tip_ages = &mining->tip_ages};
     mining->merged = (struct node_merged){
@@ -347,6 +349,17 @@ static void poll_headers(struct mining *mining, struct now now)
         swarm_poll_headers(mining->swarm, now);
 }
 
+// The notice of a replacement comes first, because it needs the samples that a strike deletes.
+static void follow_credit(struct mining *mining, struct now now)
+{
+    if (!chain_news_turn_ended(&mining->chain_news, mining->swarm, now))
+        return;
+    own_credit_follow(&mining->credit, now);
+    if (mining->books->miner_book != nullptr)
+        fork_watch_follow(&mining->forks, mining->books->miner_book,
+                          mining->chain_news.seen.is_behind, now);
+}
+
 void mining_turn_ended(struct mining *mining, struct now now)
 {
     commit_shares(mining, now);
@@ -355,9 +368,7 @@ void mining_turn_ended(struct mining *mining, struct now now)
     stratum_defer_jobs(mining->miners.stratum, work_waits_for_parser(&mining->work));
     if (!stratum_owes_clean_jobs(mining->miners.stratum))
         stopwatch_work_sent(&mining->stopwatch);
-    // The notice of a fork comes first, because it needs the samples that a strike deletes.
-    if (chain_news_turn_ended(&mining->chain_news, mining->swarm, now))
-        own_credit_follow(&mining->credit, now);
+    follow_credit(mining, now);
     miners_deadline(&mining->miners);
     waste_turn_ended(&mining->waste, now);
     follow_books(mining, now);

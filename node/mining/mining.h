@@ -10,6 +10,7 @@
 #include "node/books/books.h"
 #include "node/mining/loans/borrower.h"
 #include "node/mining/chain_news.h"
+#include "node/mining/fork_watch.h"
 #include "node/mining/clock.h"
 #include "node/mining/line_doubt.h"
 #include "node/mining/tip_ages.h"
@@ -41,6 +42,7 @@ struct mining {
     struct node_waste waste;
     struct own_credit credit;
     struct chain_news chain_news;
+    struct fork_watch forks;
     struct node_own_shares own_shares;
     struct node_miners miners;
     struct firsts firsts;

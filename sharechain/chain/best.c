@@ -153,8 +153,10 @@ void best_update(struct sharechain *chain, size_t first)
     struct link *common = link_common_ancestor(old, best);
     best_set(chain, best, common);
     loose_move(chain, old, best);
-    const struct new_tip tip = {
-        .id = *link_id(chain, best), .depth = old->height - common->height, .is_own = best->is_own};
+    const struct new_tip tip = {.id = *link_id(chain, best),
+                                .depth = old->height - common->height,
+                                .before = *link_id(chain, old),
+                                .is_own = best->is_own};
     if (chain == chain->home->own)
         changes_count(chain, tip.depth, false);
     if (!chain->is_loading && chain->events.tip_changed != nullptr)

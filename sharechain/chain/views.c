@@ -84,18 +84,6 @@ void sharechain_link_credits(const struct sharechain *chain, const struct hash25
     }
 }
 
-// The link of the best chain that credits the share; nullptr if there is none.
-static const struct link *crediting_link(const struct sharechain *chain, const struct entry *entry)
-{
-    if (entry->link != nullptr && link_is_ancestor(entry->link, chain->best))
-        return entry->link;
-    for (const struct inclusion *at = entry->inclusions; at != nullptr; at = at->next) {
-        if (link_is_ancestor(at->link, chain->best))
-            return at->link;
-    }
-    return nullptr;
-}
-
 // Reads the body of a valid link into `bytes`, which the caller clears.
 static enum found link_body(const struct sharechain *chain, const struct hash256 *id,
                             struct buffer *bytes, struct body *body)
@@ -110,7 +98,7 @@ static enum found link_body(const struct sharechain *chain, const struct hash256
 static void fill_share_view(const struct sharechain *chain, const struct entry *entry,
                             struct share_view *view)
 {
-    const struct link *link = crediting_link(chain, entry);
+    const struct link *link = entry_crediting_link(entry, chain->best);
     *view = (struct share_view){
         .id = entry->id,
         .anchor = *link_id(chain, entry->anchor),
@@ -130,7 +118,7 @@ bool sharechain_is_credited(const struct sharechain *chain, const struct hash256
                             uint32_t links_max)
 {
     const struct entry *entry = map_find(chain->entries, id);
-    const struct link *link = entry == nullptr ? nullptr : crediting_link(chain, entry);
+    const struct link *link = entry == nullptr ? nullptr : entry_crediting_link(entry, chain->best);
     return link != nullptr && (uint64_t)link->height + links_max > chain->best->height;
 }
 
@@ -141,34 +129,6 @@ bool sharechain_share(const struct sharechain *chain, const struct hash256 *id,
     if (entry != nullptr)
         fill_share_view(chain, entry, view);
     return entry != nullptr;
-}
-
-// Returns true if the grain was credited late only because links were rare. A pool with far too
-// little hashrate for its easiest target finds so few links that many grains are late, although no
-// miner leaves them out. Two links are allowed, because the first link after a grain can come from
-// an older job. This applies only near the easiest target: at a harder one, a large miner could
-// make links rare on purpose, by bursts and pauses.
-static bool has_lacked_links(const struct pool *pool, const struct entry *grain,
-                             const struct link *crediting)
-{
-    const struct u256 target = link_target_of(grain->anchor->child_bits);
-    const struct u256 easiest = link_target_of(pool->easiest_bits);
-    return crediting->height <= grain->anchor->height + 2 &&
-           2 * u256_to_double(&target) > u256_to_double(&easiest);
-}
-
-enum share_credit sharechain_share_credit(const struct sharechain *chain, const struct hash256 *id)
-{
-    const struct entry *entry = map_find(chain->entries, id);
-    if (entry == nullptr || entry->is_detached)
-        return SHARE_CREDIT_LOST;
-    const struct link *link = crediting_link(chain, entry);
-    if (link == nullptr)
-        return grain_is_wanted(chain, entry, chain->best) ? SHARE_CREDIT_PENDING
-                                                          : SHARE_CREDIT_LOST;
-    bool is_late = link != entry->link && grain_is_late_for_aux(entry, link->tip) &&
-                   !has_lacked_links(chain->pool, entry, link);
-    return is_late && entry->aux_script != SCRIPT_NONE ? SHARE_CREDIT_NO_AUX : SHARE_CREDIT_FULL;
 }
 
 void sharechain_each_loose(const struct sharechain *chain,

@@ -24,6 +24,7 @@ struct notify_fact {
     uint64_t sats;
     int64_t height;
     uint64_t links_left;   // links abandoned on the old share-chain
+    double aux_part;       // of the work: it has lost only its auxiliary credit
     bool is_solo;          // a block that pays its miner alone
     const char *solo_text; // why the node mined solo at a find; static, may be nullptr
     const char *loss;      // a constant sentence on why a block pays nothing

@@ -544,11 +544,16 @@ static void write_fork_loss(const struct draft *draft)
                    " About %.0f %% of your miners' work of the last %s has lost its credit, so "
                    "coming blocks will not pay for it.",
                    fmax(1, 100 * fact->value), span);
-    else
+    else if (fact->aux_part == 0)
         draft_text(draft, " The node has found no loss in your miners' work of the last %s.", span);
+    if (fact->aux_part > 0)
+        draft_text(draft,
+                   " About %.0f %% of their work of the last %s has lost only its credit for "
+                   "merged mining.",
+                   fmax(1, 100 * fact->aux_part), span);
     draft_text(draft,
-               " Past payments stay. Either your node was off or cut off for long, or a large "
-               "miner has built its own chain.");
+               " Past payments stay. Either two groups of nodes have mined apart, as after "
+               "an outage or a change of the secret, or a large miner has built its own chain.");
 }
 
 static void write_chain_replaced(const struct draft *draft)

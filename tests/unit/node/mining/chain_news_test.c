@@ -1,4 +1,4 @@
-// What the operator reads in the log while the node catches up, and after a deep fork.
+// What the operator reads in the log while the node catches up, and after a replacement.
 #include "node/mining/chain_news.h"
 #include <stdio.h>
 #include <string.h>
@@ -43,25 +43,18 @@ UNIT_TEST(progress_is_logged_every_ten_seconds_unless_it_is_brief)
     log_free(core.log);
 }
 
-UNIT_TEST(each_deep_fork_is_reported_once)
+UNIT_TEST(each_replacement_is_reported_once)
 {
     struct told told = {.events_count = 0};
-    struct node_core core = {
-        .log = test_log_new(&told.lines, LOG_INFO), .publish = note_event, .context = &told};
+    const struct pool pool = {.chain = chain_params_by_name("bitcoin")};
+    struct node_core core = {.pool = &pool, .publish = note_event, .context = &told};
     struct chain_news watch = {.core = &core, .credit = &(struct credit_watch){}};
-    struct swarm_progress progress = {.deep_forks = 1, .links_left = 500};
+    struct swarm_progress progress = {.replacements = 1, .links_left = 500};
     look(&watch, progress, 1);
     look(&watch, progress, 2);
-    assert_int_equal(test_log_count(&told.lines, ""), 1);
-    assert_non_null(strstr(told.lines.last, "deep fork links_left=500"));
     assert_int_equal(told.events_count, 1);
-    assert_true(told.event.kind == EVENT_DEEP_FORK && told.event.fork.links_left == 500);
-    progress.deep_forks = 2;
+    assert_true(told.event.kind == EVENT_CHAIN_REPLACED && told.event.fork.links_left == 500);
+    progress.replacements = 2;
     look(&watch, progress, 3);
-    assert_int_equal(test_log_count(&told.lines, ""), 2);
-    progress.replacements = 1;
-    look(&watch, progress, 4);
-    assert_int_equal(told.events_count, 3);
-    assert_int_equal(told.event.kind, EVENT_CHAIN_REPLACED);
-    log_free(core.log);
+    assert_int_equal(told.events_count, 2);
 }

@@ -42,10 +42,11 @@ UNIT_TEST(only_changes_of_the_chain_are_reported_at_once)
 {
     static struct notify_message message;
     assert_int_equal(
-        apply(&(struct event){.kind = EVENT_DEEP_FORK, .fork = {400, 0.37, 1000}}, &message), 1);
+        apply(&(struct event){.kind = EVENT_DEEP_FORK, .fork = {400, 0.37, 0.21}}, &message), 1);
     assert_string_equal(message.kind->name, "deep_fork");
     assert_non_null(strstr(message.text, "400 links"));
     assert_non_null(strstr(message.text, "37 %"));
+    assert_non_null(strstr(message.text, "21 %"));
     assert_int_equal(apply(&(struct event){.kind = EVENT_CHAIN_REPLACED}, &message), 1);
     assert_string_equal(message.kind->name, "chain_replaced");
     assert_int_equal(apply(&(struct event){.kind = EVENT_TEMPLATE}, &message), 0);

@@ -1,4 +1,7 @@
 // The network breaks in two while both sides mine, and heals.
+#include <stdlib.h>
+#include <string.h>
+#include "tests/world/actors/inbox.h"
 #include "tests/world/scenes/network/cluster.h"
 
 #define WEST 0 // with node 1
@@ -44,6 +47,16 @@ static struct cluster begin_with_links(struct world *world)
     scene_share_payouts(&cluster.scene);
     cluster_await_agreement(&cluster, SECOND);
     return cluster;
+}
+
+// The messages about forks in the node's own list, which it keeps without any receiver.
+static size_t count_forks(struct shoal *node)
+{
+    size_t count = 0;
+    for (struct json_value at = json_first(value_at(shoal_ask(node, "notified"), "entries"));
+         json_exists(at); at = json_next(at))
+        count += json_text_equals(json_get(at, "event"), "deep_fork");
+    return count;
 }
 
 // The chain of the east remains. Its next link takes up what it can of the west's work.
@@ -93,6 +106,9 @@ WORLD_TEST(work_of_both_sides_is_credited_after_a_partition_of_two_blocks)
     heal(&cluster);
     assert_credited(cluster.nodes[WEST], &first, true);
     assert_credited(cluster.nodes[WEST], &second, true);
+    world_advance(world, 5 * MINUTE);
+    for (size_t i = 0; i < cluster.count; i++)
+        assert_int_equal(count_forks(cluster.nodes[i]), 0);
 }
 
 // Protocol section 7.5: the two chains give later blocks different epochs.
@@ -106,6 +122,34 @@ WORLD_TEST(losing_side_keeps_the_work_of_the_first_blocks_of_a_long_partition)
     heal(&cluster);
     for (size_t i = 0; i < 10; i++)
         assert_credited(cluster.nodes[WEST], &rounds[i], i < 6);
+    world_advance(world, 5 * MINUTE);
+    for (size_t i = 0; i < cluster.count; i++)
+        assert_int_equal(count_forks(cluster.nodes[i]), i < EAST);
+}
+
+// As after a change of the secret, which the member follows late. Its miner has ten grains of about
+// equal weight, and the last four are lost.
+WORLD_TEST(member_that_restarts_to_rejoin_is_told_how_much_credit_it_has_lost)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct cluster cluster = begin_with_links(world);
+    const char *grains[10];
+    cut_in_two(&cluster);
+    for (size_t i = 0; i < 10; i++)
+        grains[i] = mine_on_both_sides(&cluster).west[0];
+    shoal_stop(cluster.nodes[WEST + 1]);
+    shoal_configure(cluster.nodes[WEST + 1], "notify = http://hook/");
+    world_heal(world);
+    cluster_revive(&cluster, WEST + 1);
+    cluster_await_agreement(&cluster, 2 * MINUTE);
+    world_until(world, inbox_count(hook, "deep_fork") == 1, 2 * MINUTE);
+    const char *percent = strchr(text_at(inbox_messages(hook, "deep_fork"), "0.body.text"), '%');
+    assert_in_range(strtol(percent - 3, nullptr, 10), 35, 45);
+    rig_submit(cluster.rigs[EAST], SHARE_LINK);
+    world_advance(world, 5 * MINUTE);
+    assert_int_equal(inbox_count(hook, "deep_fork"), 1);
+    for (size_t i = 0; i < 10; i++)
+        assert_int_equal(node_credits(cluster.nodes[WEST + 1], grains[i]), i < 6);
 }
 
 WORLD_TEST(link_reaches_a_peer_after_a_cut)
