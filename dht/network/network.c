@@ -157,6 +157,7 @@ static struct mono_time deadline_of(struct network *network)
     struct mono_time deadline = mono_min(network->wake_at, network->save_at);
     deadline = mono_min(deadline, mono_min(network->alone_at, network->silent_at));
     deadline = mono_min(deadline, relay_queue_deadline(&network->relay_queue, network->now));
+    deadline = mono_min(deadline, network_same_chain_deadline(network));
     deadline = mono_min(deadline, network->clock_at);
     deadline = mono_min(deadline, network->switch_at);
     deadline = mono_min(deadline, network->knock_at);
@@ -199,6 +200,7 @@ static void settle(struct network *network, struct now now)
     if (network->requests_count > 0)
         network_answer_all(network, now);
     watch_loneliness(network, now);
+    network_same_chain_follow(network, now);
     network->is_deadline_old = true;
     network->is_busy = false;
 }
@@ -221,6 +223,7 @@ struct network *network_new(const struct env *env, const struct network_config *
     network->silent_at = MONO_NEVER;
     network->alone_at.ms = now.mono.ms + NETWORK_ALONE_MS;
     network->clock_at = mono_after(now.mono, NETWORK_CLOCK_LOG_MS);
+    network_same_chain_init(network, now);
     make_parts(network, now);
     for (size_t i = 0; i < config->seeds_count; i++) {
         dht_add_seed(network->dht, &config->seeds[i].endpoint, &config->seeds[i].key);
@@ -320,6 +323,7 @@ void network_tick(struct network *network, struct now now)
         network->was_synced = network->was_synced && !network->config.needs_peers;
         network->events.alone(network->events.context, now);
     }
+    network_same_chain_tick(network, now);
     if (mono_is_due(network->clock_at, now))
         network_check_clock(network, now);
     if (mono_is_due(network->switch_at, now))

@@ -68,6 +68,8 @@ struct network_events {
     void (*sync_changed)(void *context, enum sync_phase phase, struct now now);
     // No peer for NETWORK_ALONE_MS. Repeated every NETWORK_ALONE_MS while this lasts.
     void (*alone)(void *context, struct now now);
+    // The result of network_is_apart has changed. May be nullptr.
+    void (*apart_changed)(void *context, struct now now);
     // network_clock_ahead_ms is not 0. Repeated every NETWORK_CLOCK_LOG_MS.
     void (*clock_wrong)(void *context, int64_t ahead_ms, struct now now);
     // Most peers announce a change of rules at this coin level that this node does not implement.
@@ -219,6 +221,9 @@ size_t network_ban(struct network *network, const struct ip *address, int64_t ms
 // Whether mining may start as far as peers are concerned (docs/protocol/protocol.md, section 9,
 // Synced).
 bool network_is_synced(const struct network *network);
+// True if the pool has a secret, and no peer has shared the own chain in the last NETWORK_ALONE_MS
+// (docs/protocol/protocol.md, section 9, The same chain). A first node is never apart.
+bool network_is_apart(const struct network *network);
 void network_set_first_node(struct network *network, bool is_first_node);
 // True if a peer has a public address that is none of this node's, and not in the IPv6 /56 of one.
 // `local` lists the addresses of the machine; the network adds those that it has learned.

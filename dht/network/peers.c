@@ -154,8 +154,10 @@ void network_send_hello(struct stream *stream, struct now now)
                                        .switch_level = network->config.switch_level,
                                        .tip = network->tip};
     stream->hello_sent = now.mono;
-    if (network_send(stream, TRANSPORT_LANE_URGENT, &hello))
-        stream->sent_tip = network->tip.id;
+    if (!network_send(stream, TRANSPORT_LANE_URGENT, &hello))
+        return;
+    stream->sent_tip = network->tip.id;
+    stream->sent_work = network->tip.work;
 }
 
 // Send our own record first: a peer that was dialled by its key alone identifies itself with it. A

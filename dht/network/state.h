@@ -147,6 +147,7 @@ struct stream {
     } work_claim; // from the record that the peer sent about itself
     unsigned expected[PEER_TYPES_END - PEER_HELLO]; // outstanding answers to our requests, by type
     struct chain_tip tip;                           // from the peer's last HELLO
+    struct u256 sent_work;                          // in our last HELLO
     int64_t ahead_ms;      // how far our clock was ahead of the peer's at its last HELLO
     int64_t clock_ms;      // our wall clock less the monotonic one at that time
     int64_t apart_ms;      // ahead_ms if the clocks have been apart for long, else 0
@@ -304,6 +305,11 @@ struct network {
     struct mono_time standing_at; // earliest next update of mainline_standing
     // While there is no peer: when knocks were last answered, and since when. Zero: no answer.
     struct mono_time answered_at, answered_since;
+    struct same_chain {
+        bool is_apart;
+        struct mono_time apart_at; // MONO_NEVER while a peer shares the chain
+        struct mono_time look_at;  // when the own tip is read again; MONO_NEVER: not needed
+    } same_chain;
     struct switch_votes switch_votes;
     struct discovery discovery;
     struct address_check check;
@@ -331,6 +337,15 @@ struct network {
 
 // network.c.
 bool network_has_peer(const struct network *network);
+
+// same_chain.c.
+void network_same_chain_init(struct network *network, struct now now);
+void network_same_chain_tick(struct network *network, struct now now);
+// Call it at the end of each step, when the tips are current.
+void network_same_chain_follow(struct network *network, struct now now);
+struct mono_time network_same_chain_deadline(const struct network *network);
+// True if the peer needs the own work again, although it knows the own best link.
+bool network_owes_work(const struct stream *stream);
 
 // streams.c.
 //

@@ -462,7 +462,8 @@ void network_streams_free(struct network *network)
 
 static struct mono_time hello_deadline(const struct stream *stream)
 {
-    bool is_told = hash_equal(&stream->sent_tip, &stream->network->tip.id);
+    bool is_told =
+        hash_equal(&stream->sent_tip, &stream->network->tip.id) && !network_owes_work(stream);
     if (is_told && llabs(stream->ahead_ms) > CLOCK_APART_MS) // the peer needs our time again
         return mono_after(stream->hello_sent, 6 * HELLO_AGAIN_MS);
     return is_told ? MONO_NEVER : mono_after(stream->hello_sent, HELLO_AGAIN_MS);

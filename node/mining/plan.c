@@ -7,7 +7,7 @@
 //   outdated              other         below   yes          no
 //   lagging               AHEAD         peers   yes          as GOOD while that lead is new
 //   lagging               other         daemon  yes          as GOOD
-//   GOOD                  any           daemon  no           unless refusing, forked or still
+//   GOOD                  any           daemon  no           unless refusing or forked
 //   MAYBE_BEHIND          AHEAD         peers   yes          no
 //   MAYBE_BEHIND          other         daemon  no           as GOOD
 //   BEHIND                AHEAD         peers   yes          no
@@ -19,6 +19,8 @@
 //   SLOW, NONE, EXPIRED   other         none    yes          no
 //
 // An *outdated* daemon lacks a consensus rule, and otherwise counts as one on a fork.
+//
+// A *still* daemon has had no new block for too long. In this table, it counts as BEHIND.
 //
 // A *lagging* daemon is GOOD or MAYBE_BEHIND, but steadily gets blocks late. The node then keeps a
 // loan open, which bridges the delay of each block. It goes on lending while the peers' lead is
@@ -34,18 +36,20 @@
 //   drained                                 none          disconnected
 //   the clock is wrong                      none          leave
 //   the daemon refuses the node's blocks    none          leave
-//   a club's site or borrower is not synced none          leave
+//   a club's site is not synced             none          leave
 //   no source                               none          leave
 //   the source is a daemon that has stalled none          leave
 //   the disk is full, at a site             none          leave
 //   the template gives no jobs              none          leave
 //   the source is a daemon that is behind   solo          prefer a fall-back pool
 //   the daemon disagrees about the upgrade  solo          prefer a fall-back pool
+//   the source is a daemon that is still    solo          prefer a fall-back pool
 //   the source is a daemon on a fork        solo          prefer a fall-back pool
 //   old tips                                solo          prefer a fall-back pool
 //   resting                                 solo          prefer one; with a split, stay
 //   the disk is full                        solo          prefer one; with a split, stay
 //   not synced                              solo          prefer one; with a split, stay
+//   apart: no peer shares the chain         solo          prefer one; with a split, stay
 //   the payout window is incomplete         solo          prefer one; with a split, stay
 //   in doubt about the internet line        solo          stay
 //   otherwise                               pool          stay
@@ -62,9 +66,9 @@
 // daemon that is behind sends no miner to its backup pool until it has *stalled*: only the coin's
 // whole network can make such a lead. Until then its jobs are solo: in a node that outweighs the
 // others, links on its old block would push theirs off the best chain. If the daemon is right after
-// all, solo work earns the same. This also holds for a fork, for old tips and for a doubt. In a
-// doubt, miners stay: it ends within minutes if the line works, and otherwise no fall-back pool can
-// be reached.
+// all, solo work earns the same. This also holds for a fork, for old tips, for a doubt, and for a
+// still daemon, whose coin may have paused. In a doubt, miners stay: it ends within minutes if the
+// line works, and otherwise no fall-back pool can be reached.
 #include "node/mining/plan.h"
 
 static const struct {
@@ -85,8 +89,12 @@ static const struct {
     [REASON_DISAGREES] = {"daemon_disagrees",
                           "the full node and this release disagree about the upgrade: update both"},
     [REASON_BEHIND] = {"daemon_behind", "the full node does not get new blocks"},
+    [REASON_STILL] = {"daemon_dubious", "the full node has had no new block for too long"},
+    [REASON_FORKED] = {"daemon_dubious",
+                       "the full node is outdated, or may have left the coin's chain"},
     [REASON_OLD_TIPS] = {"old_tips", "new blocks look old"},
     [REASON_ALONE] = {"alone", nullptr},
+    [REASON_APART] = {"apart", "no peer has the share-chain of this node"},
     [REASON_IN_DOUBT] = {"in_doubt", "the node has lost its last peer on the internet"},
     [REASON_NO_AUX] = {"no_aux_work", "the full node for merged mining provides no work"},
     [REASON_AUX_BEHIND] = {"aux_daemon_behind",
@@ -94,8 +102,6 @@ static const struct {
     [REASON_LATE_BLOCKS] = {"daemon_late", "the full node gets new blocks late"},
     [REASON_BORROWING] = {"borrowing", "no full node provides work, so the node has borrowed it"},
     [REASON_DAEMON_FAILED] = {"daemon_failed", "the full node has just failed"},
-    [REASON_FORKED_OR_STILL] = {"daemon_dubious",
-                                "the full node is outdated, or may have left the coin's chain"},
     [REASON_DAEMON] = {"daemon", "the full node works"},
 };
 
@@ -106,17 +112,13 @@ const char *plan_reason_code(enum work_reason reason)
 
 static bool is_working(const struct coin_facts *facts)
 {
-    return facts->daemon == DAEMON_OFFER_GOOD || facts->daemon == DAEMON_OFFER_MAYBE_BEHIND;
+    return (facts->daemon == DAEMON_OFFER_GOOD || facts->daemon == DAEMON_OFFER_MAYBE_BEHIND) &&
+           !facts->is_still;
 }
 
 static bool is_forked(const struct coin_facts *facts)
 {
     return facts->is_forked || facts->is_outdated;
-}
-
-static bool is_forked_or_still(const struct coin_facts *facts)
-{
-    return is_forked(facts) || facts->is_still;
 }
 
 bool plan_has_late_blocks(const struct coin_facts *facts)
@@ -129,9 +131,11 @@ static enum work_source choose_source(const struct coin_facts *facts)
     bool has_loan = facts->peers == PEERS_OFFER_LEVEL || facts->peers == PEERS_OFFER_AHEAD;
     if (facts->is_outdated && has_loan)
         return WORK_SOURCE_PEERS;
-    switch (plan_has_late_blocks(facts) ? DAEMON_OFFER_MAYBE_BEHIND : facts->daemon) {
+    switch (facts->daemon) {
     case DAEMON_OFFER_GOOD:
-        return WORK_SOURCE_DAEMON;
+        if (!facts->is_still && !plan_has_late_blocks(facts))
+            return WORK_SOURCE_DAEMON;
+        [[fallthrough]];
     case DAEMON_OFFER_MAYBE_BEHIND:
     case DAEMON_OFFER_BEHIND:
         return facts->peers == PEERS_OFFER_AHEAD ? WORK_SOURCE_PEERS : WORK_SOURCE_DAEMON;
@@ -155,13 +159,13 @@ static struct coin_plan choose_coin(const struct coin_facts *facts)
     bool is_content = source == WORK_SOURCE_DAEMON && is_working(facts) && !facts->is_outdated;
     bool may_offer = is_content || (plan_has_late_blocks(facts) && facts->is_lead_new);
     bool is_starting = source == WORK_SOURCE_NONE && facts->daemon == DAEMON_OFFER_STARTING;
-    return (struct coin_plan){
-        .source = source,
-        .is_mined =
-            source == WORK_SOURCE_PEERS || (source == WORK_SOURCE_DAEMON && !facts->is_refused),
-        .seeks_peers = facts->peers != PEERS_OFFER_FORBIDDEN &&
-                       (!is_content || plan_has_late_blocks(facts)) && !is_starting,
-        .may_lend = may_offer && !facts->is_refused && !is_forked_or_still(facts)};
+    return (struct coin_plan){.source = source,
+                              .is_mined = source == WORK_SOURCE_PEERS ||
+                                          (source == WORK_SOURCE_DAEMON && !facts->is_refused),
+                              .seeks_peers = facts->peers != PEERS_OFFER_FORBIDDEN &&
+                                             (!is_content || plan_has_late_blocks(facts)) &&
+                                             !is_starting,
+                              .may_lend = may_offer && !facts->is_refused && !is_forked(facts)};
 }
 
 static struct coin_plan choose_without_peers(struct coin_facts facts)
@@ -199,9 +203,9 @@ static enum work_reason find_stop(const struct work_facts *facts, const struct w
         return REASON_CLOCK;
     if (facts->coins[COIN_OWN].is_refused && !own->is_mined)
         return REASON_REFUSED;
-    // Without a working full node, the member of a club depends on the others anyway.
-    bool awaits_members = !facts->is_built_in && own->source != WORK_SOURCE_DAEMON &&
-                          own->seeks_peers && !is_working(&facts->coins[COIN_OWN]);
+    // A club's borrower without a template waits for the other members, not only for a lender.
+    bool awaits_members =
+        !facts->is_built_in && own->source == WORK_SOURCE_NONE && own->seeks_peers;
     bool may_be_alone =
         facts->coins[COIN_OWN].disagrees || (plan_is_alone(facts) && !awaits_members);
     if (facts->not_synced != nullptr && !may_be_alone)
@@ -230,8 +234,11 @@ static enum work_reason find_solo_reason(const struct work_facts *facts,
         return REASON_BEHIND;
     if (facts->coins[COIN_OWN].disagrees)
         return REASON_DISAGREES;
-    if (is_forked(&facts->coins[COIN_OWN]) && plan->coins[COIN_OWN].source == WORK_SOURCE_DAEMON)
-        return REASON_FORKED_OR_STILL;
+    bool uses_daemon = plan->coins[COIN_OWN].source == WORK_SOURCE_DAEMON;
+    if (uses_daemon && facts->coins[COIN_OWN].is_still)
+        return REASON_STILL;
+    if (uses_daemon && is_forked(&facts->coins[COIN_OWN]))
+        return REASON_FORKED;
     if (facts->has_old_tips)
         return REASON_OLD_TIPS;
     if (facts->is_resting)
@@ -240,6 +247,8 @@ static enum work_reason find_solo_reason(const struct work_facts *facts,
         return REASON_DISK;
     if (plan_is_alone(facts))
         return REASON_ALONE;
+    if (facts->is_apart)
+        return REASON_APART;
     if (facts->lacks_window)
         return REASON_NO_WINDOW;
     return facts->is_in_doubt ? REASON_IN_DOUBT : REASONS_COUNT;
@@ -248,8 +257,8 @@ static enum work_reason find_solo_reason(const struct work_facts *facts,
 // True if the jobs are solo because their template may not build on the coin's newest block.
 static bool has_dubious_tip(const struct work_plan *plan)
 {
-    return plan->solo_reason == REASON_BEHIND || plan->solo_reason == REASON_FORKED_OR_STILL ||
-           plan->solo_reason == REASON_OLD_TIPS;
+    return plan->solo_reason == REASON_BEHIND || plan->solo_reason == REASON_STILL ||
+           plan->solo_reason == REASON_FORKED || plan->solo_reason == REASON_OLD_TIPS;
 }
 
 static enum work_supply leave(const struct work_facts *facts)
@@ -286,13 +295,10 @@ static enum work_supply choose_jobs(const struct work_facts *facts, struct work_
         return facts->has_split || plan->reason == REASON_IN_DOUBT ? SUPPLY_OWN
                                                                    : prefer_pool(facts);
     }
-    if (plan_has_late_blocks(&facts->coins[COIN_OWN]) &&
-        !is_forked_or_still(&facts->coins[COIN_OWN]))
+    if (plan_has_late_blocks(&facts->coins[COIN_OWN]) && !is_forked(&facts->coins[COIN_OWN]))
         plan->reason = REASON_LATE_BLOCKS;
     else if (own->source == WORK_SOURCE_PEERS)
         plan->reason = REASON_BORROWING;
-    else if (facts->coins[COIN_OWN].is_still)
-        plan->reason = REASON_FORKED_OR_STILL;
     else
         plan->reason = own->may_lend ? REASON_DAEMON : REASON_DAEMON_FAILED;
     return SUPPLY_OWN;

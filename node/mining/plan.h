@@ -41,7 +41,7 @@ struct coin_facts {
     bool is_forked;   // the daemon refuses a branch that is far ahead
     bool is_outdated; // its release lacks a consensus rule in force
     bool is_stalled;  // with BEHIND: so far that its block cannot win (daemons/chain_behind.h)
-    bool is_still;    // it has had no new block for hours, but no better work is known
+    bool is_still;    // it has had no new block for too long (daemons/chain_behind.h)
     // The daemon keeps getting new blocks after the node (node/books/efficiency.h).
     bool has_late_blocks;
     bool is_lead_new; // the peers have been ahead for a moment only
@@ -58,6 +58,7 @@ struct work_facts {
     bool is_drained;
     bool is_disk_full;
     bool is_resting;   // the node rests from a pool that drops its shares (credit_watch.h)
+    bool is_apart;     // no peer shares the node's chain (swarm_is_apart)
     bool is_in_doubt;  // the node's internet line may be down (line_doubt.h)
     bool has_old_tips; // new blocks look old (tip_ages.h)
     bool lacks_window; // the payout window is incomplete; never set at a site
@@ -97,15 +98,17 @@ enum work_reason {
     REASON_NO_JOBS,
     REASON_DISAGREES,
     REASON_BEHIND,
+    REASON_STILL,
+    REASON_FORKED,
     REASON_OLD_TIPS,
     REASON_ALONE,
+    REASON_APART,
     REASON_IN_DOUBT,
     REASON_NO_AUX,
     REASON_AUX_BEHIND,
     REASON_LATE_BLOCKS,
     REASON_BORROWING,
     REASON_DAEMON_FAILED,
-    REASON_FORKED_OR_STILL,
     REASON_DAEMON,
     REASONS_COUNT
 };

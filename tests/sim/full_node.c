@@ -341,6 +341,12 @@ bool full_node_is_current(const struct full_node *node)
     return node->net->is_skipping ? !node->is_alone_in_skip : full_node_is_synced(node);
 }
 
+bool full_node_is_apart(const struct full_node *node)
+{
+    const struct network *network = node->swarm_node->network;
+    return !node->net->is_skipping && network != nullptr && network_is_apart(network);
+}
+
 struct network_stats full_node_stats(const struct full_node *node)
 {
     struct network_stats stats = network_stats(node->swarm_node->network);

@@ -163,6 +163,8 @@ void full_net_skip_blocks(struct full_net *net, size_t blocks);
 bool full_node_is_synced(const struct full_node *node);
 // Like full_node_is_synced, but true while time is skipped, unless `is_alone_in_skip` is set.
 bool full_node_is_current(const struct full_node *node);
+// As network_is_apart. In skipped time, shares pass without the network, so no node is apart.
+bool full_node_is_apart(const struct full_node *node);
 struct network_stats full_node_stats(const struct full_node *node);
 // Bytes in the store, without the coin's headers.
 size_t full_node_stored(const struct full_node *node);

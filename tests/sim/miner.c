@@ -164,6 +164,7 @@ enum work_jobs miner_jobs(struct full_node *node)
     const struct work_facts facts = {.coins[COIN_OWN].daemon = node_daemon_offer(node),
                                      .is_built_in = node->net->swarm.is_built_in,
                                      .is_resting = node_watch_is_resting(node),
+                                     .is_apart = full_node_is_apart(node),
                                      .is_in_doubt = node_line_is_in_doubt(node),
                                      .not_synced =
                                          full_node_is_current(node) ? nullptr : "not synced"};

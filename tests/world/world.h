@@ -143,6 +143,9 @@ bool host_is_preferred(const struct host *host);
 // Nothing passes between the two hosts, or between `a` and all others if `b` is nullptr. Datagrams
 // are lost. Streams stall, and break after a minute without an answer.
 void world_cut(struct world *world, struct host *a, struct host *b);
+// The line between the two hosts drops packets of over 1,400 bytes, as a VPN with a wrong MTU does.
+// A stream stalls at its first larger write, and breaks after a minute.
+void host_set_narrow(struct host *a, struct host *b, bool is_narrow);
 // Undoes all cuts.
 void world_heal(struct world *world);
 // While its internet line is down, the host is cut from all hosts outside its LAN. world_heal does

@@ -8,7 +8,9 @@
 // A daemon that is that far behind and has a younger block may be catching up.
 #define STALLED_MS INT64_C(1800000)
 // With a block every ten minutes, such a pause happens by chance once in 1200 years.
-#define STILL_MS INT64_C(10800000)
+#define STILL_BLOCKS 18
+// A shorter pause can be an outage of the line, or follow from a loss of the coin's hashrate.
+#define STILL_MS_MIN INT64_C(2700000)
 // With a block a minute, such a pause happens by chance once in 900 years.
 #define AUX_STILL_MS INT64_C(1200000)
 // Fewer than six blocks in this time are rarer still.
@@ -75,6 +77,13 @@ static int64_t lead_age_ms(const struct header_node *best, int64_t height, struc
     return header_age_ms(first, now);
 }
 
+static int64_t still_ms(const struct chain_params *chain, const struct header_node *best)
+{
+    int64_t block_ms =
+        INT64_C(1000) * chain->spacing / pace_blocks_per_level(best->pace, best->height + 1);
+    return STILL_BLOCKS * block_ms > STILL_MS_MIN ? STILL_BLOCKS * block_ms : STILL_MS_MIN;
+}
+
 static enum behind_state judge_own(struct chain_behind *behind,
                                    const struct behind_evidence *evidence, struct now now)
 {
@@ -89,7 +98,8 @@ static enum behind_state judge_own(struct chain_behind *behind,
     if (is_first || has_new_tip) // a restart of the node must not make an old tip young
         behind->tip_at.ms =
             now.mono.ms - (is_first && tip != nullptr ? header_age_ms(tip, now) : 0);
-    behind->is_still = !is_test_chain(evidence) && now.mono.ms - behind->tip_at.ms >= STILL_MS;
+    behind->is_still = !is_test_chain(evidence) && now.mono.ms - behind->tip_at.ms >=
+                                                       still_ms(evidence->core->pool->chain, best);
     if (has_new_tip && is_test_chain(evidence) && !is_on_best_branch(headers, behind->height, prev))
         behind->dead_end = best->id;
     behind->pool_height = best->height;

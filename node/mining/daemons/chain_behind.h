@@ -14,7 +14,7 @@
 // without the coin's peers. A lag outlasts a restart of the daemon and a live upgrade, because
 // neither solves it.
 //
-// The pool's own coin has two weaker signs, which begin no loan: `is_on_fork` and `is_still`.
+// The pool's own coin has two more signs: `is_on_fork`, and `is_still`, which needs no peer.
 //
 // Test chains need more evidence. Their headers may be cheap, so a daemon that gets blocks on
 // another branch is not behind. They may pause for hours, so an auxiliary daemon is behind only if
@@ -41,7 +41,7 @@ struct chain_behind {
     // daemon's last new tip.
     int64_t pool_height;
     bool is_on_fork; // the daemon refuses a branch that is far ahead; its rules may be wrong
-    bool is_still;   // the daemon has had no new block for hours, but no header is ahead
+    bool is_still;   // on a main network: no new tip for 18 block times, and for 45 minutes
     // PROVEN on a main network, by the work of six levels, with a tip that is over 30 minutes old
     bool is_stalled;
     struct mono_time tip_at; // when its last tip came from the coin's network; 0: none yet

@@ -204,6 +204,12 @@ static void on_alone(void *context, struct now)
               LOG_U64("seconds", NETWORK_ALONE_MS / 1000), LOG_TEXT("what_to_do", advice));
 }
 
+static void on_apart_changed(void *context, struct now)
+{
+    const struct swarm *swarm = context;
+    swarm->events.changed(swarm->events.context);
+}
+
 static void on_clock_wrong(void *context, int64_t ahead_ms, struct now)
 {
     const struct swarm *swarm = context;
@@ -275,6 +281,7 @@ static void begin(struct swarm *swarm)
                    .inbound_refused = on_inbound_refused,
                    .sync_changed = on_sync_changed,
                    .alone = on_alone,
+                   .apart_changed = on_apart_changed,
                    .clock_wrong = on_clock_wrong,
                    .rules_change = on_rules_change,
                    .address_learned = swarm_address_learned,

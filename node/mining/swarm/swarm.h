@@ -24,7 +24,8 @@ struct swarm;
 
 struct swarm_events {
     void *context;
-    // The result of swarm_is_synced may have changed, or this machine's clock was set.
+    // The result of swarm_is_synced or swarm_is_apart may have changed, or this machine's clock was
+    // set.
     void (*changed)(void *context);
     // This machine's clock differs from that of most peers.
     void (*clock_wrong)(void *context, int64_t ahead_ms);
@@ -103,6 +104,7 @@ enum swarm_cause {
     SWARM_CAUSE_NO_DHT,
     SWARM_CAUSE_NONE_FOUND,
     SWARM_CAUSE_CLOSED_PORT,
+    SWARM_CAUSE_APART,
 };
 
 // A problem with the network. The texts are valid as long as the swarm.
@@ -130,9 +132,13 @@ const char *swarm_last_resort(const struct swarm_problem *problem);
 struct swarm_problem swarm_twin_problem(const struct swarm *swarm);
 // The warning before a change of rules that this version lacks.
 struct swarm_problem swarm_rules_problem(const struct swarm *swarm);
-// Whether the node may mine for the pool as far as peers are concerned. While it may not,
-// swarm_problem has a text.
+// Whether the node has caught up with its peers, or needs none.
 bool swarm_is_synced(const struct swarm *swarm);
+// As network_is_apart. A node of a site is never apart.
+bool swarm_is_apart(const struct swarm *swarm);
+// Whether the node may mine for the pool as far as peers are concerned: it is synced, and not
+// apart. While it may not, swarm_problem has a text.
+bool swarm_may_mint(const struct swarm *swarm);
 // True while the node mines for the pool without peers.
 bool swarm_is_first_node(const struct swarm *swarm);
 // Turns that on until the next sync, or ends it. With swarm_has_synced_peer, it ends at once.
@@ -152,7 +158,7 @@ struct swarm_progress {
     int64_t done_percent; // 0 to 99 while is_behind, else 100
     int64_t remaining_s;  // -1: unknown
     // Since the start; see struct chain_port_stats.
-    uint64_t replacements, deep_forks, links_left;
+    uint64_t replacements, links_left;
 };
 struct swarm_progress swarm_progress(const struct swarm *swarm);
 struct swarm_progress swarm_progress_of(const struct sync_stats *sync);

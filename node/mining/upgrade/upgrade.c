@@ -158,7 +158,7 @@ static void save_facts(const struct node_upgrade *upgrade, uint64_t frozen_ns, s
                                   .frozen_ns = (int64_t)frozen_ns,
                                   .tip = tip.id,
                                   .root = sharechain_root_height(core->sharechain),
-                                  .is_synced = swarm_is_synced(upgrade->mining->swarm),
+                                  .is_synced = swarm_may_mint(upgrade->mining->swarm),
                                   .is_drained = upgrade->mining->work.facts.is_drained,
                                   .is_idle = upgrade->mining->work.block_template == nullptr,
                                   .version = SHOAL_VERSION,

@@ -225,7 +225,7 @@ static void fetch_daemon_header(struct node_work *work, struct now now)
     enum daemon_offer offer = work->facts.coins[COIN_OWN].daemon;
     // During a loan, only that header can show that the daemon is not behind.
     bool is_needed = own == work->block_template || offer == DAEMON_OFFER_MAYBE_BEHIND ||
-                     offer == DAEMON_OFFER_BEHIND;
+                     offer == DAEMON_OFFER_BEHIND || work->facts.coins[COIN_OWN].is_still;
     if (own == nullptr || !is_needed || work->is_fetching_headers)
         return;
     if (header_chain_find(sharechain_headers(work->core->sharechain), &own->prev) == nullptr &&
@@ -421,6 +421,7 @@ static void look_at_node(struct node_work *work)
     bool is_synced = swarm_is_synced(work->swarm);
     facts->not_synced = is_synced ? nullptr : swarm_problem(work->swarm).text;
     assert(is_synced || facts->not_synced != nullptr);
+    facts->is_apart = swarm_is_apart(work->swarm);
     facts->is_sync_long =
         !is_synced && (swarm_lacks_many_links(work->swarm) || begins_with_nothing(work));
     facts->wrong_clock =
@@ -478,9 +479,9 @@ static void log_plan(struct node_work *work)
                       ? "miners mine solo until the node has synced with a peer"
                       : "own work is solo until the node has synced with a peer",
                   LOG_TEXT("reason", plan->text));
-    bool is_dubious = plan->reason == REASON_FORKED_OR_STILL || plan->reason == REASON_OLD_TIPS ||
-                      plan->reason == REASON_NO_WINDOW;
-    if ((is_dubious || plan->reason == REASON_IN_DOUBT) && is_news)
+    bool is_dubious = plan->reason == REASON_STILL || plan->reason == REASON_FORKED ||
+                      plan->reason == REASON_OLD_TIPS || plan->reason == REASON_NO_WINDOW;
+    if ((is_dubious || plan->reason == REASON_APART || plan->reason == REASON_IN_DOUBT) && is_news)
         log_event(log, is_dubious ? LOG_WARN : LOG_INFO, "work", "own work is solo",
                   LOG_TEXT("reason", plan->text));
     if (plan->reason == REASON_NOT_CREDITED && is_news)

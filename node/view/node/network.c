@@ -25,7 +25,7 @@ static struct swarm_problem find_problem(const struct view *view)
 
 struct view_network view_network(const struct view *view)
 {
-    struct view_network network = {.may_mint = swarm_is_synced(view->mining->swarm),
+    struct view_network network = {.may_mint = swarm_may_mint(view->mining->swarm),
                                    .problem = find_problem(view).text,
                                    .rule_change = swarm_rules_problem(view->mining->swarm).text};
     struct swarm_view swarm = read_swarm(view, &network.stats);

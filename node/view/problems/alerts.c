@@ -97,7 +97,8 @@ static struct alert *find_stop(struct alerts *alerts)
         return find(alerts, SUBJECT_SOURCE, COIN_AUX);
     if (reason == REASON_NOT_CREDITED)
         return find(alerts, SUBJECT_CREDIT, COIN_OWN);
-    if (reason == REASON_NOT_SYNCED || reason == REASON_ALONE || reason == REASON_IN_DOUBT)
+    if (reason == REASON_NOT_SYNCED || reason == REASON_ALONE || reason == REASON_APART ||
+        reason == REASON_IN_DOUBT)
         return peers != nullptr ? peers : source;
     return source == nullptr && reason == REASON_NO_LENDER ? peers : source;
 }
@@ -166,8 +167,8 @@ static bool is_usual_at_start(const struct view *view, const struct view_problem
         return daemon_of(view, problem->coin) >= OWN_DAEMON_SYNCING;
     if (problem->kind == PROBLEM_BORROWING)
         return view_has_had_daemon(view, problem->coin);
-    return problem->kind == PROBLEM_NETWORK || problem->kind == PROBLEM_NO_LENDER ||
-           problem->kind == PROBLEM_HEADERS ||
+    return problem->kind == PROBLEM_NETWORK || problem->kind == PROBLEM_APART ||
+           problem->kind == PROBLEM_NO_LENDER || problem->kind == PROBLEM_HEADERS ||
            view_problem_row(problem->kind)->subject == SUBJECT_EFFECT;
 }
 

@@ -22,6 +22,7 @@
     X(PROXY, proxy)                                                                                \
     X(TWIN, identity)                                                                              \
     X(NETWORK, network)                                                                            \
+    X(APART, apart)                                                                                \
     X(CUT_OFF, cut_off)                                                                            \
     X(NO_LENDER, no_lender)                                                                        \
     X(NOT_CREDITED, not_credited)                                                                  \
@@ -107,7 +108,7 @@ enum problem_health {
     HEALTH_LISTS,
     HEALTH_OMITS,
     HEALTH_FAILS,          // lists it, and fails while miners work on the templates of its daemon
-    HEALTH_FAILS_IF_STILL, // the same, once that daemon has had no new block for hours
+    HEALTH_FAILS_IF_STILL, // the same, once that daemon is still (chain_behind.h)
 };
 
 // The list of the status that also has the problem. An error in that of blocks fails `--check`.

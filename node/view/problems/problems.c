@@ -12,9 +12,10 @@ bool view_is_mining_solo(const struct view *view)
     const struct node_work *work = &view->mining->work;
     char host[VIEW_HOST_SIZE];
     bool is_apart = work->facts.is_resting || work->facts.is_disk_full ||
-                    work->facts.lacks_window || plan_is_alone(&work->facts);
+                    work->facts.lacks_window || work->facts.is_apart || plan_is_alone(&work->facts);
     return work_is_alone(work) && is_apart && !work_disagrees(work) &&
-           work->plan.solo_reason != REASON_BEHIND && !view_upstream_host(view, host);
+           work->plan.solo_reason != REASON_BEHIND && work->plan.solo_reason != REASON_STILL &&
+           !view_upstream_host(view, host);
 }
 
 struct view_readiness view_readiness(const struct view *view)

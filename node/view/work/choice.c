@@ -22,7 +22,7 @@ static const char *effect_of(const struct view *view, enum work_supply supply)
         return "mine only one";
     if (plan->jobs == WORK_JOBS_SOLO)
         return "mine solo";
-    if (plan->reason == REASON_FORKED_OR_STILL || plan->reason == REASON_DAEMON_FAILED)
+    if (plan->reason == REASON_DAEMON_FAILED)
         return "stay, but their work may be outdated";
     return "work for this pool";
 }
@@ -96,7 +96,9 @@ const char *view_choice_solo_end(const struct view *view)
         [REASON_NO_WINDOW] = "this node has the old shares that the payouts depend on",
         [REASON_DISAGREES] = "the full node and this release agree",
         [REASON_BEHIND] = "the full node has caught up",
-        [REASON_FORKED_OR_STILL] = "the full node and the pool follow the same chain",
+        [REASON_STILL] = "the full node gets a new block",
+        [REASON_FORKED] = "the full node and the pool follow the same chain",
+        [REASON_APART] = "a peer has the same share-chain",
         [REASON_OLD_TIPS] = "new blocks have a current time",
         [REASON_IN_DOUBT] = "a peer or new blocks show that the internet connection works"};
     const char *end = ends[view->mining->work.plan.solo_reason];

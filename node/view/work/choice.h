@@ -22,7 +22,7 @@ bool view_choice_is_in_reserve(const struct view *view, enum coin coin);
 bool view_misses_aux(const struct view *view);
 // True if miners work on none of the node's own jobs with this coin, so its last plan pays nothing.
 bool view_choice_is_elsewhere(const struct view *view, enum coin coin);
-// True if miners work on the template of a daemon that has had no new block for hours.
+// True if miners work on the template of a daemon that is still (daemons/chain_behind.h).
 bool view_choice_is_still(const struct view *view);
 // What ends the solo jobs of a node that may not mint, as a clause after "until".
 const char *view_choice_solo_end(const struct view *view);

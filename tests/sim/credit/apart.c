@@ -1,21 +1,25 @@
-// The members of a club are apart, work in shifts, or have clocks that differ. Each scene has a
-// calm start and ends with a reunion. Its figures are means of five runs; --except leaves out
-// scenes.
+// The members of a club are apart, work in shifts, have clocks that differ, or have connections
+// that pass no shares. Each scene has a calm start and ends with a reunion. Its figures are means
+// of five runs; --except leaves out scenes.
 //
-// A member without a peer mines solo, which loses no credit. The bars for solo work show that the
-// members still mine for the club while they are connected.
+// A member whose chain no peer shares mines solo, which loses no credit. The bars for solo work
+// show that the members still mine for the club while they are connected.
 #include <math.h>
 #include "dht/gossip/peer_message.h"
 #include "tests/sim/credit/homes.h"
+#include "tests/sim/miner.h"
 #include "tests/sim/wire_tap.h"
 
-#define RUNS        5
-#define WARM_UP_MS  (4 * HOUR_MS)
-#define REUNION_MS  (4 * HOUR_MS)
-#define LOST_MAX    0.5                 // percent
-#define LIE_STREAM  (UINT64_C(9) << 32) // beyond the random sequences of the watches
-#define LIE_MAX_MS  (30 * MINUTE_MS)
-#define HELLO_BYTES 1024
+#define RUNS                5
+#define WARM_UP_MS          (4 * HOUR_MS)
+#define REUNION_MS          (4 * HOUR_MS)
+#define LOST_MAX            0.5                 // percent
+#define LIE_STREAM          (UINT64_C(9) << 32) // beyond the random sequences of the watches
+#define LIE_MAX_MS          (30 * MINUTE_MS)
+#define MEMBERS_WITH_GRAINS 5
+#define HELLO_BYTES         1024
+#define HUB_BEHIND_MS       (90 * MINUTE_MS)
+#define OUTAGE_MS           (3 * MINUTE_MS)
 
 static const struct unit each = {"", 0}, percent = {"%", 2}, minutes = {"min", 1};
 
@@ -23,6 +27,7 @@ enum helper {
     HELPER_NONE,
     HELPER_HONEST, // a node without miners that is always on
     HELPER_LIAR,   // the same, with false times in its HELLOs
+    HELPER_HUB,    // the members reach only this node; in the second half, its clock is behind
 };
 
 struct scene {
@@ -35,7 +40,9 @@ struct scene {
     int clock_minutes;    // how far its clock is ahead
     unsigned shift_hours; // each member is off for half of the day, this long after the one before
     enum helper helper;
-    bool is_litecoin; // its fast blocks make late links most costly
+    unsigned mute_hours; // at the end, no message with a share passes; a short outage comes first
+    double lost_max;     // percent of all its work, also the solo part; 0: LOST_MAX of its shares
+    bool is_litecoin;    // its fast blocks make late links most costly
 };
 
 static const struct scene scenes[] = {
@@ -50,6 +57,9 @@ static const struct scene scenes[] = {
     {"clock-5-ahead", 2, 36, 0.5, .clock_minutes = 5, .is_litecoin = true},
     {"clock-9-ahead", 2, 36, 0.5, .clock_minutes = 9, .is_litecoin = true},
     {"false-times", 2, 36, 0.5, .helper = HELPER_LIAR, .is_litecoin = true},
+    {"mute", 2, 12, 67.5, .mute_hours = 8},
+    {"slow-hub", 2, 8, 50.5, .helper = HELPER_HUB, .lost_max = 1},
+    {"calm-30", 30, 3, .solo_max = 0},
 };
 
 struct liar {
@@ -97,6 +107,45 @@ static void send_false_time(struct swarm_node *node, const struct wire_message *
     buffer_clear(&bytes);
 }
 
+// As on a line that drops large packets.
+static void drop_shares(struct swarm_node *node, const struct wire_message *message)
+{
+    const uint8_t type = message->type;
+    if (type != PEER_SHARE && type != PEER_LINK && type != PEER_LINKS && type != PEER_BODIES &&
+        type != PEER_SHARES && type != PEER_BLOCK)
+        wire_tap_send(node, message);
+}
+
+static void set_mute(struct homes *homes, bool is_mute)
+{
+    for (size_t i = 0; i < homes->count; i++)
+        homes->nodes[i].node->swarm_node->tap = is_mute ? drop_shares : nullptr;
+}
+
+// Runs the scene up to its reunion, with the faults that leave the connections open.
+static void run_scene(struct homes *homes, const struct scene *scene, int64_t until_ms)
+{
+    struct host *hub = homes->nodes[0].node->swarm_node->host;
+    if (scene->mute_hours > 0) {
+        int64_t ms = until_ms - scene->mute_hours * HOUR_MS;
+        homes_add_fault(homes, (struct home_fault){HOME_FAULT_APART, 0, ms, ms + OUTAGE_MS});
+        homes_run_until(homes, ms);
+        set_mute(homes, true);
+    }
+    if (scene->helper == HELPER_HUB) {
+        homes_run_until(homes, until_ms - scene->hours * HOUR_MS / 2);
+        hub->clock_error_ms = -HUB_BEHIND_MS;
+    }
+    const unsigned unsettled = homes->unsettled;
+    homes_run_until(homes, until_ms);
+    if (scene->mute_hours > 0) {
+        set_mute(homes, false);
+        homes->unsettled = unsettled; // the nodes could not agree
+    }
+    if (scene->helper == HELPER_HUB)
+        hub->clock_error_ms = 0;
+}
+
 // `first` is the home of the first member.
 static void add_faults(struct homes *homes, const struct scene *scene, unsigned first)
 {
@@ -126,6 +175,17 @@ static double worst_loss(const struct homes *homes, int64_t from_ms, int64_t unt
     return worst;
 }
 
+// Grains take most of a large pool's time, and change no tip.
+static void leave_out_grains(struct homes *homes)
+{
+    homes_run_until(homes, homes->start_ms + MINUTE_MS);
+    for (size_t i = 0; i < homes->count; i++) {
+        homes->nodes[i].node->miner.finds_all_grains = false;
+        miner_drop_jobs(homes->nodes[i].node);
+        miner_renew(homes->nodes[i].node);
+    }
+}
+
 static void play(struct scenario_run run, const struct scene *scene, struct outcome *outcome,
                  struct totals *totals)
 {
@@ -141,7 +201,11 @@ static void play(struct scenario_run run, const struct scene *scene, struct outc
     for (unsigned i = 0; i < scene->members; i++) {
         double times = i == 0 && scene->ratio > 0 ? scene->ratio : 1;
         homes_add_node(homes, first + i, (struct habit){.hashrate = times * hashrate});
+        if (scene->helper == HELPER_HUB)
+            homes->nodes[first + i].node->swarm_node->host->nat = NAT_SYMMETRIC;
     }
+    if (scene->members > MEMBERS_WITH_GRAINS)
+        leave_out_grains(homes);
     homes_run_until(homes, homes->start_ms + WARM_UP_MS);
 
     const int64_t from_ms = homes_now_ms(homes), until_ms = from_ms + scene->hours * HOUR_MS;
@@ -154,11 +218,14 @@ static void play(struct scenario_run run, const struct scene *scene, struct outc
         homes->nodes[0].node->twist_data = &liar;
         homes->nodes[0].node->swarm_node->tap = send_false_time;
     }
-    homes_run_until(homes, until_ms);
-    outcome->solo += 100 * homes->hashes_by_jobs[WORK_JOBS_SOLO] / (homes->hashes - hashes_before);
+    run_scene(homes, scene, until_ms);
+    double solo = homes->hashes_by_jobs[WORK_JOBS_SOLO] / (homes->hashes - hashes_before);
+    outcome->solo += 100 * solo;
     homes_run_until(homes, until_ms + REUNION_MS);
 
-    outcome->lost += worst_loss(homes, from_ms, until_ms);
+    // The two members of the hub have the same time solo.
+    double in_pool = scene->helper == HELPER_HUB ? 1 - solo : 1;
+    outcome->lost += in_pool * worst_loss(homes, from_ms, until_ms);
     outcome->oldest_tip_minutes += (double)liar.oldest_tip_s / 60;
     totals->hashes_without_job += homes->hashes_by_jobs[WORK_JOBS_NONE];
     totals->quarrels += full_net_honest_banned(homes->net) + homes->unsettled;
@@ -171,7 +238,8 @@ static void report_scene(struct report *report, const struct scene *scene,
     const bool has_liar = scene->helper == HELPER_LIAR;
     char what[REPORT_WHAT_SIZE];
     snprintf(what, sizeof what, "%s: lost by the worst-hit member", scene->name);
-    report_at_most(report, what, outcome->lost / RUNS, percent, has_liar ? 0 : LOST_MAX);
+    double lost_max = scene->lost_max > 0 ? scene->lost_max : LOST_MAX;
+    report_at_most(report, what, outcome->lost / RUNS, percent, has_liar ? 0 : lost_max);
     report_at_most(report, "  all work that goes solo", outcome->solo / RUNS, percent,
                    scene->solo_max);
     if (!has_liar)

@@ -59,6 +59,7 @@ void homes_make_club(struct homes *homes)
 {
     homes->net->swarm.is_built_in = false;
     homes->net->swarm.is_club = true;
+    homes->net->swarm.membership.is_private = true;
 }
 
 // The first nodes are the seeds. Two thirds of the others are not reachable. The second node of a

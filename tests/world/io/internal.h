@@ -49,6 +49,7 @@ struct host {
     uint16_t last_port; // the last ephemeral port assigned
     bool is_cut_from[WORLD_HOSTS_MAX];
     bool is_cut_from_all;
+    bool is_narrow_to[WORLD_HOSTS_MAX];
     bool shares_lan[WORLD_HOSTS_MAX], is_line_down;
     unsigned breaks; // how often its router has lost all flows
     struct host_router router;

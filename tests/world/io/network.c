@@ -82,6 +82,11 @@ void world_cut(struct world *, struct host *a, struct host *b)
     connections_check_routes();
 }
 
+void host_set_narrow(struct host *a, struct host *b, bool is_narrow)
+{
+    a->is_narrow_to[b->number] = b->is_narrow_to[a->number] = is_narrow;
+}
+
 void world_heal(struct world *world)
 {
     for (size_t i = 0; i < world->hosts_count; i++) {

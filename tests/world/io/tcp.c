@@ -1,6 +1,7 @@
 // node/io/net/tcp.h without PROXY headers. A socket is what the kernel keeps of one end of a
 // stream; during an upgrade, connections of two processes share it.
 #include <assert.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
@@ -12,6 +13,7 @@
 #define SEND_BYTES_DEFAULT 65536
 #define DIAL_AGAIN_MS      1000
 #define UNANSWERED_MS      60000
+#define NARROW_BYTES       1400
 
 // Bytes on their way, or the end of the stream.
 struct segment {
@@ -78,6 +80,10 @@ static void send_segment(struct socket *from, const void *data, size_t size, con
 {
     if (from->peer == nullptr)
         return;
+    if (size > NARROW_BYTES && from->route.from->is_narrow_to[from->route.to->number]) {
+        from->route.breaks = from->peer->route.breaks = UINT_MAX;
+        alert(from, 0);
+    }
     struct segment *segment = memory_resize(nullptr, 1, sizeof(*segment) + size);
     segment->arrival_ms = the_world->elapsed_ms + from->route.delay_ms;
     segment->end = end;

@@ -1,5 +1,6 @@
 // The problems of a daemon that answers, but does not follow the coin's chain.
 #include <inttypes.h>
+#include "node/base/text/units.h"
 #include "node/view/work/daemons.h"
 #include "node/view/problems/search.h"
 
@@ -23,7 +24,13 @@ static const char *lag_effect(const struct view *view, enum coin coin)
         return "Miners use a fall-back pool meanwhile, if one serves them.";
     return coin == COIN_AUX
                ? "Miners earn only the pool's own coin meanwhile."
-               : "Miners mine solo on its old tip, and a block that they find there would be lost.";
+               : "Miners mine solo on its old tip, and a block that they find there may be lost.";
+}
+
+static enum finding add_lag(struct problem_search *search)
+{
+    enum work_source source = search->mining->work.plan.coins[search->coin].source;
+    return problem_add(search, (struct view_problem){.is_error = source == WORK_SOURCE_DAEMON});
 }
 
 // A node without peers has no headers to compare with.
@@ -37,22 +44,22 @@ static enum finding find_daemon_still(struct problem_search *search)
         return problem_absent_unless(
             may_lag(search) ||
             plan_has_late_blocks(&search->mining->work.facts.coins[search->coin]));
-    write_format(&search->text,
-                 "%s has had no new block for three hours. It is at block %" PRId64 ".",
-                 problem_daemon_product(search, COIN_OWN), behind->height);
-    write_text(
-        &search->advice,
-        "Compare that height with a block explorer. If the full node is behind, a block that "
-        "your miners find would be lost: check its peers, and restart it.");
-    return problem_add(search, (struct view_problem){});
+    char span[UNITS_TEXT_SIZE];
+    units_duration((view_now(search->view).mono.ms - behind->tip_at.ms) / 1000, span);
+    write_format(&search->text, "%s has had no new block for %s. It is at block %" PRId64 ".",
+                 problem_daemon_product(search, COIN_OWN), span, behind->height);
+    write_format(&search->advice,
+                 "Compare that height with a block explorer. If the full node is behind, check its "
+                 "peers, and restart it. %s",
+                 lag_effect(search->view, COIN_OWN));
+    return add_lag(search);
 }
 
 static enum finding find_daemon_behind(struct problem_search *search)
 {
     enum coin coin = search->coin;
-    const struct node_work *work = &search->mining->work;
     const struct chain_behind *behind = &search->mining->coins[coin].daemons.behind;
-    if (work->facts.coins[coin].daemon != DAEMON_OFFER_BEHIND)
+    if (search->mining->work.facts.coins[coin].daemon != DAEMON_OFFER_BEHIND)
         return find_daemon_still(search);
     write_format(&search->text, "%s does not get new blocks. ",
                  problem_daemon_product(search, coin));
@@ -68,8 +75,7 @@ static enum finding find_daemon_behind(struct problem_search *search)
     write_format(&search->advice,
                  "Check that the full node has peers and is up to date, and restart it. %s",
                  lag_effect(search->view, coin));
-    return problem_add(search, (struct view_problem){.is_error = work->plan.coins[coin].source ==
-                                                                 WORK_SOURCE_DAEMON});
+    return add_lag(search);
 }
 
 PROBLEM_ROW(daemon_behind, "Your full node gets no blocks", "No full node is behind any more",

@@ -43,8 +43,8 @@ static enum finding find_network(struct problem_search *search)
     if (problem_find(search, PROBLEM_PROXY, COIN_OWN) == FINDING_PRESENT ||
         problem_find(search, PROBLEM_TWIN, COIN_OWN) == FINDING_PRESENT)
         return FINDING_UNKNOWN;
-    if (network.text == nullptr)
-        return problem_absent_unless(network.is_unknown);
+    if (network.text == nullptr || network.cause == SWARM_CAUSE_APART)
+        return problem_absent_unless(network.is_unknown || network.text != nullptr);
     struct swarm_view parts = swarm_view(swarm);
     if (parts.network != nullptr) {
         stats = network_stats(parts.network);
@@ -75,6 +75,22 @@ static enum finding find_network(struct problem_search *search)
 
 PROBLEM_ROW(network, "No other node is connected", "The wait for other nodes is over",
             SUBJECT_PEERS, .find = find_network, .action = SHOW_PEERS);
+
+// A node without a peer or a sync cannot tell whether shares would arrive.
+static enum finding find_apart(struct problem_search *search)
+{
+    const struct swarm *swarm = search->mining->swarm;
+    struct swarm_problem apart = swarm_problem(swarm);
+    if (apart.cause != SWARM_CAUSE_APART)
+        return problem_absent_unless(search->view->config->secret[0] != '\0' &&
+                                     !swarm_may_mint(swarm));
+    problem_begin_sentence(&search->text, apart.text);
+    write_format(&search->advice, "%s%s", apart.advice, search->clock.hint);
+    return problem_add(search, (struct view_problem){});
+}
+
+PROBLEM_ROW(apart, "No peer has your share-chain", "A peer has your share-chain again",
+            SUBJECT_PEERS, .find = find_apart, .action = SHOW_PEERS, .health = HEALTH_OMITS);
 
 static enum finding find_long_doubt(struct problem_search *search)
 {

@@ -38,6 +38,7 @@ static struct work_facts make_facts(unsigned n, unsigned own, unsigned aux)
                                stop == 1,
                                stop == 2,
                                n & 4,
+                               doubts == 5,
                                doubts == 1 || doubts == 2,
                                doubts == 2 || doubts == 3,
                                doubts == 4,
@@ -52,7 +53,7 @@ static struct work_facts make_facts(unsigned n, unsigned own, unsigned aux)
 static void check_coin(const struct coin_facts *facts, const struct coin_plan *plan)
 {
     bool may_borrow = facts->peers != PEERS_OFFER_FORBIDDEN && !facts->disagrees;
-    bool is_good = !facts->is_outdated && facts->daemon == DAEMON_OFFER_GOOD &&
+    bool is_good = !facts->is_outdated && !facts->is_still && facts->daemon == DAEMON_OFFER_GOOD &&
                    (!facts->has_late_blocks || facts->is_refused);
     if (!may_borrow || is_good)
         assert_false(plan->seeks_peers || plan->source == WORK_SOURCE_PEERS);
@@ -63,15 +64,16 @@ static void check_coin(const struct coin_facts *facts, const struct coin_plan *p
         assert_false(plan->may_lend);
 }
 
-// Nothing else causes solo jobs: neither a still or late daemon, nor the auxiliary one.
+// Nothing else causes solo jobs: neither a late daemon, nor the auxiliary one.
 static void check_jobs(const struct work_facts *facts, const struct work_plan *plan)
 {
     const struct coin_facts *own = &facts->coins[COIN_OWN];
     bool is_borrowed = plan->coins[COIN_OWN].source == WORK_SOURCE_PEERS;
     bool is_solo = facts->not_synced != nullptr || facts->is_resting || own->disagrees ||
                    facts->is_in_doubt || facts->has_old_tips || facts->is_disk_full ||
-                   facts->lacks_window ||
-                   ((own->daemon == DAEMON_OFFER_BEHIND || own->is_forked || own->is_outdated) &&
+                   facts->lacks_window || facts->is_apart ||
+                   ((own->daemon == DAEMON_OFFER_BEHIND || own->is_forked || own->is_outdated ||
+                     own->is_still) &&
                     !is_borrowed);
     if (plan->jobs != WORK_JOBS_NONE)
         assert_int_equal(plan->jobs, is_solo ? WORK_JOBS_SOLO : WORK_JOBS_POOL);
@@ -181,9 +183,36 @@ UNIT_TEST(outdated_daemon_yields_to_any_loan_and_otherwise_counts_as_forked)
             .pools = POOLS_OFFER_USABLE};
         const struct work_plan plan = plan_choose(&facts);
         bool has_loan = peers >= PEERS_OFFER_LEVEL;
-        assert_int_equal(plan.reason, has_loan ? REASON_BORROWING : REASON_FORKED_OR_STILL);
+        assert_int_equal(plan.reason, has_loan ? REASON_BORROWING : REASON_FORKED);
         assert_int_equal(plan.supply[STRATUM_ONE_COIN], has_loan ? SUPPLY_OWN : SUPPLY_RESERVE);
         assert_int_equal(plan.coins[COIN_OWN].seeks_peers, peers != PEERS_OFFER_FORBIDDEN);
+    }
+}
+
+UNIT_TEST(still_daemon_yields_to_a_higher_template_or_a_pool_and_disconnects_nobody)
+{
+    for (enum peers_offer peers = 0; peers <= PEERS_OFFER_AHEAD; peers++) {
+        const struct work_facts facts = {
+            .coins = {{.daemon = DAEMON_OFFER_GOOD, .peers = peers, .is_still = true}},
+            .pools = POOLS_OFFER_FAILED,
+            .has_split = true};
+        const struct work_plan plan = plan_choose(&facts);
+        bool has_loan = peers == PEERS_OFFER_AHEAD;
+        assert_int_equal(plan.reason, has_loan ? REASON_BORROWING : REASON_STILL);
+        assert_int_equal(plan.supply[STRATUM_ONE_COIN], has_loan ? SUPPLY_OWN : SUPPLY_RESERVE);
+    }
+}
+
+UNIT_TEST(borrower_of_a_club_that_is_apart_or_alone_mines_solo_if_it_has_a_template)
+{
+    for (int is_apart = 0; is_apart < 2; is_apart++) {
+        struct work_facts facts = {.coins = {{DAEMON_OFFER_NONE, PEERS_OFFER_AHEAD}},
+                                   .is_apart = is_apart,
+                                   .not_synced = is_apart ? nullptr : "alone"};
+        assert_int_equal(plan_choose(&facts).jobs, WORK_JOBS_SOLO);
+        assert_int_equal(plan_choose(&facts).reason, is_apart ? REASON_APART : REASON_ALONE);
+        facts.coins[COIN_OWN].peers = PEERS_OFFER_NONE;
+        assert_int_equal(plan_choose(&facts).supply[STRATUM_ONE_COIN], SUPPLY_NONE);
     }
 }
 

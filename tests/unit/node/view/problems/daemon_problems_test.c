@@ -232,7 +232,7 @@ UNIT_TEST(choice_tells_solo_jobs_from_jobs_of_the_pool, node_fixture_set_up, nod
     struct work_plan *plan = &fixture->node.mining.work.plan;
     reset(COIN_OWN);
     plan->supply[STRATUM_ONE_COIN] = SUPPLY_OWN;
-    plan->reason = REASON_FORKED_OR_STILL;
+    plan->reason = REASON_FORKED;
     plan->text = "the cause";
     plan->jobs = WORK_JOBS_POOL;
     const struct view_choice pool = view_choice(fixture->node.view);
