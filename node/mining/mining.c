@@ -271,6 +271,7 @@ static void commit_shares(struct mining *mining, struct now now)
 // proof of work, by lending on earlier ones.
 static void follow_tip(struct mining *mining, struct now now)
 {
+    tip_ages_follow_clock(&mining->tip_ages, now);
     const struct block_template *newest = mining->work.block_template;
     const struct header_chain *headers = sharechain_headers(mining->core->sharechain);
     if (newest == nullptr)
@@ -284,8 +285,6 @@ static void follow_tip(struct mining *mining, struct now now)
     const struct ledger_block *block = ledger_find(mining->books->ledger, COIN_OWN, &tip->id);
     if (block == nullptr || !block_is_found_here(block))
         tip_ages_follow(&mining->tip_ages, tip->height, tip->time, now);
-    else
-        tip_ages_follow_clock(&mining->tip_ages, now);
 }
 
 static void follow_line(struct mining *mining, struct now now)

@@ -27,9 +27,11 @@ struct tip_ages {
     uint32_t old_count; // consecutive old tips, starting with first_old
 };
 
-// Call at each turn of the loop with the newest block of the work's source.
+// Call at each turn of the loop with the newest block of the work's source, if that was found
+// elsewhere.
 void tip_ages_follow(struct tip_ages *ages, int64_t height, int64_t time_s, struct now now);
-// Call it instead while that block says nothing about the clock, which may be corrected meanwhile.
+// Call at each turn of the loop, also without work. A corrected clock can make the last tip
+// current.
 void tip_ages_follow_clock(struct tip_ages *ages, struct now now);
 // The age of the last tip at its arrival, by the present setting of the clock.
 int64_t tip_ages_last_s(const struct tip_ages *ages, struct now now);

@@ -332,6 +332,25 @@ WORLD_TEST(majority_with_a_fast_clock_costs_no_more_credit_than_that_until_the_d
     assert_in_range(lost, 0, 10);
 }
 
+// The first block after the daemon's return is too old to show that the clock is right.
+WORLD_TEST(clock_that_is_set_while_the_daemon_is_down_ends_old_tips)
+{
+    struct club club = begin(world, "");
+    host_set_clock(shoal_host(club.large.node), HOUR);
+    for (int i = 0; i < 10; i++) {
+        world_advance(world, MINUTE);
+        mine_outside(&club);
+    }
+    assert_string_equal(choice_of(club.large.node), "solo old_tips");
+    coin_daemon_stop(club.large.daemon);
+    world_advance(world, 2 * MINUTE);
+    set_clock(&club);
+    mine_outside(&club);
+    world_advance(world, 6 * MINUTE);
+    coin_daemon_start(club.large.daemon);
+    AWAIT_CHOICE(club.large.node, "pool daemon", MINUTE);
+}
+
 WORLD_TEST(old_tips_move_miners_to_a_fall_back_pool_until_another_source_has_a_current_one)
 {
     struct foreign_pool *other = foreign_pool_new(world, "other");
