@@ -3,6 +3,8 @@
 
 // A daemon that lacks BEHIND_LEVELS for this long has lost its peers, or follows other rules.
 #define LEAD_MS INT64_C(600000)
+// A lead must be seen for this long, even if the times in its headers are older.
+#define LEAD_SEEN_MS INT64_C(60000)
 // Miners that skip validation soon leave an invalid branch. This lead is that of the whole network.
 #define FORK_LEVELS 6
 // A daemon that is that far behind and has a younger block may be catching up.
@@ -66,13 +68,21 @@ static bool is_far_above(const struct header_node *header, int64_t height)
     return levels_above(header_level(header), pace_level(header->pace, height)) >= BEHIND_LEVELS;
 }
 
+// `tip` is the daemon's, at this height. If it has left memory, it is weeks old.
+static bool leads(const struct header_node *header, const struct header_node *tip, int64_t height)
+{
+    return is_far_above(header, height) &&
+           (tip == nullptr || header_node_leads(header, tip, BEHIND_LEVELS));
+}
+
 // Estimates how long the headers have led the daemon. After a start of the node or the daemon, and
 // when many headers arrive after an outage, the lead may be old already, so it counts from the time
 // in the first header that is BEHIND_LEVELS ahead.
-static int64_t lead_age_ms(const struct header_node *best, int64_t height, struct now now)
+static int64_t lead_age_ms(const struct header_node *best, const struct header_node *tip,
+                           int64_t height, struct now now)
 {
     const struct header_node *first = best;
-    while (first->parent != nullptr && is_far_above(first->parent, height))
+    while (first->parent != nullptr && leads(first->parent, tip, height))
         first = first->parent;
     return header_age_ms(first, now);
 }
@@ -82,6 +92,17 @@ static int64_t still_ms(const struct chain_params *chain, const struct header_no
     int64_t block_ms =
         INT64_C(1000) * chain->spacing / pace_blocks_per_level(best->pace, best->height + 1);
     return STILL_BLOCKS * block_ms > STILL_MS_MIN ? STILL_BLOCKS * block_ms : STILL_MS_MIN;
+}
+
+// Without shares, headers arrive only with a poll, up to ten minutes after their blocks. A fast
+// clock makes them look older still, but no lead began before the daemon's last tip.
+static struct mono_time lead_start(const struct chain_behind *behind,
+                                   const struct header_node *best, const struct header_node *tip,
+                                   struct now now)
+{
+    int64_t age_ms = lead_age_ms(best, tip, behind->height, now), most_ms = LEAD_MS - LEAD_SEEN_MS;
+    struct mono_time dated = mono_after(now.mono, -(age_ms < most_ms ? age_ms : most_ms));
+    return dated.ms > behind->tip_at.ms ? dated : behind->tip_at;
 }
 
 static enum behind_state judge_own(struct chain_behind *behind,
@@ -105,10 +126,7 @@ static enum behind_state judge_own(struct chain_behind *behind,
     behind->pool_height = best->height;
     bool was_on_fork = behind->is_on_fork;
     behind->is_on_fork = behind->is_stalled = false;
-    // A tip that has left memory is weeks old.
-    bool is_led = is_far_above(best, behind->height) &&
-                  (tip == nullptr || header_node_leads(best, tip, BEHIND_LEVELS));
-    if (!is_led || hash_equal(&best->id, &behind->dead_end))
+    if (!leads(best, tip, behind->height) || hash_equal(&best->id, &behind->dead_end))
         return BEHIND_NO;
     bool is_far_ahead = tip == nullptr || header_node_leads(best, tip, FORK_LEVELS);
     const struct refused_branches *refused = backend_refused_branches(evidence->backend);
@@ -117,10 +135,10 @@ static enum behind_state judge_own(struct chain_behind *behind,
         return BEHIND_NO;
     }
     if (behind->state == BEHIND_UNKNOWN || behind->state == BEHIND_NO)
-        behind->since = now.mono;
+        behind->since = lead_start(behind, best, tip, now);
     if (behind->state == BEHIND_UNKNOWN || (is_far_ahead && behind->state != BEHIND_PROVEN))
-        behind->since =
-            mono_min(behind->since, mono_after(now.mono, -lead_age_ms(best, behind->height, now)));
+        behind->since = mono_min(
+            behind->since, mono_after(now.mono, -lead_age_ms(best, tip, behind->height, now)));
     bool is_sure = refused != nullptr && now.mono.ms - behind->since.ms >= LEAD_MS;
     if (!is_sure && behind->state != BEHIND_PROVEN)
         return BEHIND_SUSPECTED;
