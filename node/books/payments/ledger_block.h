@@ -114,6 +114,7 @@ struct loss_record {
     char reason[LOSS_REASON_SIZE]; // the daemon's reason, with SIGN_REJECTED
     // Private to the ledger
     bool is_watched, is_stored;
+    bool was_unwitnessed; // the daemon seemed cut off while the block was above its chain
     uint32_t stored_signs;
     uint32_t rival_time;      // header time of the daemon's block at this height; 0: not read
     struct mono_time seen_at; // when it was found here, or first seen by this process

@@ -105,6 +105,7 @@ void ledger_review_disputes(struct ledger *ledger, enum coin coin, bool is_cut_o
     if (tracker->is_current && is_cut_off == tracker->is_cut_off &&
         hash_equal(&best_id, &tracker->best))
         return;
+    book->losses.has_news |= is_cut_off != tracker->is_cut_off;
     *tracker = (struct dispute_tracker){.is_current = true,
                                         .is_cut_off = is_cut_off,
                                         .best = best_id,

@@ -25,6 +25,8 @@
 //   the own daemon. A false alarm therefore costs the work of a real block.
 // - Without that work, an auxiliary block is a false claim, which is neither listed nor stored.
 // - A time without a witness gives no sign, so a first sync or a restart raises no alarm by itself.
+// - An auxiliary daemon that seems cut off may be on a weak fork, so it makes no block of another
+//   node overdue.
 // - A verdict changes no state and no payment. It can only prolong a dispute.
 //
 // Limits:
@@ -160,8 +162,8 @@ static enum block_place place_by_headers(const struct loss_pass *pass,
     return header == pass->best ? PLACE_OPEN : PLACE_IN_CHAIN;
 }
 
-// A lender's daemon that has lost its peers accepts a block, too. It then stays on that tip, and
-// later leaps to the coin's chain.
+// A daemon that has lost its peers still accepts a block. It stays on its tip, and later leaps to
+// the coin's chain.
 static bool looks_cut_off(const struct loss_pass *pass, const struct trail_tip *tip)
 {
     const struct trail_tip *next = tip_trail_find(&pass->tracker->trail, tip->height + 1);
@@ -264,9 +266,10 @@ static unsigned observe_wait(const struct loss_pass *pass, const struct ledger_b
         tip->seen_at.ms - trail->tips[0].seen_at.ms >= ABOVE_MS)
         return SIGN_OVERDUE | SIGN_REPLACED;
     // If the headers have a rival, it is the daemon that is late.
-    bool is_overdue =
-        tip->height + 1 == block->height && place_by_headers(pass, block) == PLACE_OPEN &&
-        has_passed(pass, block->loss.seen_at, RACE_MS) && has_passed(pass, tip->seen_at, RACE_MS);
+    bool is_overdue = !block->loss.was_unwitnessed && tip->height + 1 == block->height &&
+                      place_by_headers(pass, block) == PLACE_OPEN &&
+                      has_passed(pass, block->loss.seen_at, RACE_MS) &&
+                      has_passed(pass, tip->seen_at, RACE_MS);
     return is_overdue ? SIGN_OVERDUE : 0;
 }
 
@@ -473,6 +476,20 @@ static bool needs_record(const struct ledger_block *block)
             (block_is_found_here(block) || has_sign(block, SIGN_WORK)));
 }
 
+// The auxiliary chain has no headers to show that the daemon's next block is on a weak fork. Such a
+// block also makes the daemon look healthy for a while, so the doubt stays with the waiting block.
+static void doubt_witness(const struct loss_pass *pass, struct ledger_block *block)
+{
+    const struct tip_trail *trail = &pass->tracker->trail;
+    if (block->coin != COIN_AUX || is_of_own_template(block) || has_sign(block, SIGN_REPLACED) ||
+        pass->tracker->witness != WITNESS_DAEMON || tip_trail_find(trail, block->height) != nullptr)
+        return;
+    if (pass->book->disputes.is_cut_off || looks_cut_off(pass, &trail->tips[trail->count - 1])) {
+        block->loss.was_unwitnessed = true;
+        block->loss.signs &= ~(uint32_t)SIGN_OVERDUE;
+    }
+}
+
 static void examine(const struct loss_pass *pass, struct ledger_block *block)
 {
     struct loss_record *loss = &block->loss;
@@ -485,6 +502,7 @@ static void examine(const struct loss_pass *pass, struct ledger_block *block)
             block->state == BLOCK_MATURE ? 0 : SIGN_DEAD_TIP | SIGN_HANDED | SIGN_DISPUTED;
         loss->signs |= SIGN_WAS_IN_CHAIN;
     } else {
+        doubt_witness(pass, block);
         loss->signs |= observe(pass, block, place);
         verdict = block_is_found_here(block) ? judge_find(pass, block) : judge_foreign(pass, block);
     }

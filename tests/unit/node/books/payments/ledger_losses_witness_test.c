@@ -530,6 +530,45 @@ LOSS_TEST(block_of_a_peer_is_not_overdue_if_the_headers_have_its_rival)
     assert_int_equal(by_daemon(watch, 100, 10, RIVAL), LOSS_UNKNOWN);
 }
 
+// The daemon follows a weak fork. Each of its blocks makes it look healthy for a while.
+LOSS_TEST(block_of_a_peer_is_not_overdue_at_an_auxiliary_daemon_that_was_cut_off)
+{
+    struct watch *watch = *state;
+    add_from_peer(watch, 0);
+    by_daemon(watch, 0, 8, RIVAL);
+    ledger_review_disputes(watch->test->ledger, COIN_AUX, true);
+    by_daemon(watch, 100, 8, RIVAL);
+    ledger_review_disputes(watch->test->ledger, COIN_AUX, false);
+    by_daemon(watch, 200, 9, RIVAL);
+    by_daemon(watch, 300, 9, RIVAL);
+    assert_int_equal(by_daemon(watch, 400, 10, RIVAL), LOSS_UNKNOWN);
+}
+
+LOSS_TEST(block_of_a_peer_is_no_longer_overdue_once_the_auxiliary_tip_has_lasted_eight_minutes)
+{
+    struct watch *watch = *state;
+    watch->test->pool.chain = chain_params_by_name("litecoin");
+    add_from_peer(watch, 0);
+    by_daemon(watch, 0, 9, RIVAL);
+    by_daemon(watch, 479, 9, RIVAL);
+    assert_true(has_record(watch));
+    by_daemon(watch, 480, 9, RIVAL);
+    assert_false(has_record(watch));
+    assert_int_equal(by_daemon(watch, 900, 10, RIVAL), LOSS_UNKNOWN);
+}
+
+LOSS_TEST(auxiliary_daemon_that_is_cut_off_later_ends_no_verdict)
+{
+    struct watch *watch = *state;
+    add_from_peer(watch, 0);
+    by_daemon(watch, 0, 9, RIVAL);
+    by_daemon(watch, 30, 9, RIVAL);
+    by_daemon(watch, 100, 10, RIVAL);
+    ledger_review_disputes(watch->test->ledger, COIN_AUX, true);
+    assert_int_equal(by_daemon(watch, 200, 10, RIVAL), LOSS_UNDELIVERED);
+    assert_int_equal(without_template(watch, 300), LOSS_UNDELIVERED);
+}
+
 LOSS_TEST(block_that_a_lender_had_is_not_overdue_at_a_daemon_that_catches_up)
 {
     struct watch *watch = *state;
