@@ -52,9 +52,9 @@ bool document_write_unpaired(const char *coin, const struct document_period *per
     int64_t last_day = zone_day(&period->zone, until_s);
     calendar_write_day(last_day, CALENDAR_DAY, day);
     snprintf(note->text, sizeof(note->text),
-             "Payments of %s until %s may be missing if a miner had another address for them. A "
-             "restore, a repair or an earlier release has left addresses without their miner. "
-             "Request the payments by that address.",
+             "Payments of %s until %s may be missing, because a restore, a repair or an earlier "
+             "release has left addresses without their miner. Request the payments of each "
+             "address that your miners have used for that coin.",
              coin, day);
     return until_s != 0 && period->first_day <= last_day;
 }

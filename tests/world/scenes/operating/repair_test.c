@@ -13,7 +13,7 @@
 #define WORKER      "cellar"
 #define ALERT       "\"store_repaired\""
 #define FORGOTTEN   "has not logged in again"
-#define UNPAIRED    "had another address"
+#define UNPAIRED    "without their miner"
 
 struct owner {
     struct scene scene;

@@ -170,7 +170,7 @@ UNIT_TEST(file_states_a_gap_once_and_only_that_of_all_miners_has_unknown_ones,
             continue;
         assert_int_equal(reading.file.rows_count, 2105 * is_all);
         assert_int_equal(count_notes(&reading.file, "from 2023-11-14 22:13:20 to"), 1);
-        assert_int_equal(count_notes(&reading.file, "another address"), 1 - is_all);
+        assert_int_equal(count_notes(&reading.file, "without their miner"), 1 - is_all);
         payment_csv_clear(&reading.file);
     }
 }

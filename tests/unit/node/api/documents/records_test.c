@@ -87,7 +87,7 @@ static size_t count_notes(struct node_fixture *fixture, const char *since)
     struct json_value notes = json_get(answer.root, "notes");
     size_t count = json_size(notes);
     if (count > 0)
-        assert_text_has(json_first(notes), "text", "if a miner had another address");
+        assert_text_has(json_first(notes), "text", "addresses without their miner");
     answer_clear(&answer);
     return count;
 }
