@@ -893,6 +893,22 @@ void events_play_next(struct stage *stage)
     act(stage, event, lasts(stage, event) ? types[event->kind].begin : types[event->kind].end);
 }
 
+void events_end_early(struct stage *stage)
+{
+    for (const struct site *site = stage->sites; site < stage->sites + stage->sites_count; site++) {
+        const struct plan_event *event =
+            stage_find_event(stage, DAEMON_FAILS, site->number, COIN_OWN);
+        if (event == nullptr || event->way != FAILURE_LEAVES_RULES)
+            continue;
+        const struct block_entry *tip = chain_find(coin_daemon_chain(stage->networks[COIN_OWN]),
+                                                   stage_tip(site->daemons[COIN_OWN]));
+        if (tip == nullptr || !tip->is_active)
+            continue;
+        stage->phases[event - stage->plan->events] = EVENT_IS_OVER;
+        coin_daemon_leave_rules(site->daemons[COIN_OWN], false);
+    }
+}
+
 static void renew_first_node(struct stage *stage, struct site *site)
 {
     for (const struct site *other = site + 1; other < stage->sites + stage->sites_count; other++) {

@@ -63,6 +63,9 @@ size_t events_next_slot(const struct stage *stage);
 int64_t events_next_ms(const struct stage *stage);
 // Begins or ends that event.
 void events_play_next(struct stage *stage);
+// Ends the failure of a daemon that has left the rules, once its node has given it enough blocks of
+// the pool to bring it back to the true chain. Call it before each judge_look.
+void events_end_early(struct stage *stage);
 // Runs one step of each event in progress.
 void events_step(struct stage *stage);
 

@@ -61,6 +61,7 @@ static void play(struct world *world, const struct plan *plan, struct trial_resu
             effects_look(&effects, judge);
         }
         advance_to(stage, ms);
+        events_end_early(stage);
         judge_look(judge);
         if (judge->are_statuses_new)
             effects_look(&effects, judge);
