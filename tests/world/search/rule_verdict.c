@@ -43,11 +43,27 @@ static bool has_all_series(const char *text, const char *wanted)
     return true;
 }
 
+static bool has_same_series(const char *a, const char *b)
+{
+    return has_all_series(a, b) && has_all_series(b, a);
+}
+
+// The request takes some milliseconds, in which an alert can change and change back, as between two
+// lenders. So a difference counts only if a second request has it too.
+static struct answer read_metrics(const struct judge *judge, const struct site *site)
+{
+    const char *series = list_series(judge->stage->world, judge->statuses[site->number]);
+    struct answer metrics = client_get(client_new(site->node, "owner"), "/metrics");
+    if (metrics.status != 200 || has_same_series(metrics.text, series))
+        return metrics;
+    return client_get(client_new(site->node, "owner"), "/metrics");
+}
+
 // False if the node's state has changed while it was read.
 static bool check_site(struct judge *judge, const struct site *site, const char *summary)
 {
     struct world *world = judge->stage->world;
-    struct answer metrics = client_get(client_new(site->node, "owner"), "/metrics");
+    struct answer metrics = read_metrics(judge, site);
     bool fails_plain = shoal_try(site->node, "status --check").status != 0;
     bool fails_strict = shoal_try(site->node, "status --check --strict").status != 0;
     struct json_value status = shoal_ask(site->node, "status");
@@ -61,7 +77,7 @@ static bool check_site(struct judge *judge, const struct site *site, const char 
          !json_text_equals(value_at(status, "banner.code"), code)) ||
         (is_loss && !json_text_equals(value_at(status, "banner.level"), "error")))
         judge_fail(judge, "banner differs", "node %s has the verdict %s", site->name, summary);
-    if (!has_all_series(metrics.text, series) || !has_all_series(series, metrics.text))
+    if (!has_same_series(metrics.text, series))
         judge_fail(judge, "gauge differs", "node %s has other series than its alerts:%s",
                    site->name, series);
     if (fails_strict != (fails_plain || is_loss || truth_at(status, "verdict.has_failed_daemon")))
