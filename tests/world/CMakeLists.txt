@@ -220,6 +220,9 @@ add_story(rest 5 6c00000000000000000 --rest)
 # A change of pool just after a find makes an accepted block count as lost.
 #   ledger_losses.c: has_failed_delivery ignores is_carried
 add_story(carried_find 11313047 c2003ffffc42044000 --fast-blocks dropped)
+# A Dogecoin Core on a weak fork makes the good block of a peer count as undelivered.
+#   ledger_losses.c: no call of doubt_witness
+add_story(crawl_witness 12415033 d8b801ba6666064629 --devices failing)
 
 # Faults of the judge, in search/. The node is right in these stories.
 
@@ -295,6 +298,21 @@ add_story(brief_return 900010 13a01b00fffc64060620 --devices real)
 # It expects the figures of a split while old tips send all miners to the fall-back pool.
 #   rule_figures.c: is_split ignores may_prefer_pool
 add_story(split_old_tips 900006 1a0fc87bffe66000020 --devices real)
+# It expects a Dogecoin payment in a file whose note refers to that of the Dogecoin address.
+#   rule_tax.c: refers_to_row is always false
+add_story(unpaired 12412048 8a4a809fefe40024600 --store outdated)
+# It expects the failure of a daemon that the pool's blocks have brought back to the true chain.
+#   trial.c: no call of events_end_early
+add_story(back_in_rules 12413024 d4adf5fbfea00a0024 --store damaged)
+# It allows no doubt if the last peer leaves a second after another node's start.
+#   doubt.c: doubt_update uses has_peer instead of has_old_peer
+add_story(new_peer 12418028 84a07ffb5e42060a60 --fast-blocks dropped)
+# It reads the metrics in the 20 ms between two lenders, and the status before and after these.
+#   rule_verdict.c: read_metrics returns its first answer
+add_story(between_lenders 12419003 480a00ffff286064641 --fast-blocks before)
+# It expects a node to see the Dogecoin heights in the shares of a chain that it cannot follow.
+#   hashing.c: find_sites_apart returns 0
+add_story(other_chain 14053001 0 --store outdated)
 
 foreach(name 1 5 16 30 117 154 292 299 635 devices_11 failing fast)
   set_tests_properties(world_search_${name} PROPERTIES COST 100)

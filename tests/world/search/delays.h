@@ -84,6 +84,8 @@
 #define OUTAGE_SPACINGS    3
 // joining.md, "Open the peer port": by rendezvous, after a start or a new address
 #define DELAY_MEETING (6 * MINUTE)
+// p2p.md, "Seeds": a node without peers asks its seeds this often
+#define DELAY_SEED_RETRY (15 * SECOND)
 // p2p.md, "Own address"
 #define DELAY_ADDRESS_CHECK (32 * MINUTE) // until the next check, and for its four requests
 

@@ -80,7 +80,7 @@ static void update_due(struct site_sources *own, const struct stage *stage, cons
 void doubt_update(struct site_sources *own, const struct stage *stage, const struct site *site)
 {
     spell_set(&own->doubt.may_be_connected, own->may_have_met_peer, stage_now(stage));
-    spell_set(&own->doubt.is_connected, own->has_peer.is_on && !may_reconnect(stage),
+    spell_set(&own->doubt.is_connected, own->has_old_peer && !may_reconnect(stage),
               stage_now(stage));
     update_allowed(own, stage, site);
     update_due(own, stage, site);

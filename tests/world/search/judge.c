@@ -1,7 +1,7 @@
 // Applies the rules; each states its own exceptions. The limits of the whole search:
 // - The judge takes these facts from a node itself: the height of its Dogecoin job, its best link,
-//   the targets of links, the newest block that it has heard of, its number of payouts, and whether
-//   it has joined its pool.
+//   the targets of links, the newest block that it has heard of, its number of payouts, whether
+//   it has joined its pool, and whether it has the link on which a peer's share builds.
 // - A share's credit is checked once, two minutes after its find. Only a found block shows its
 //   weight and payee. Only real devices find grains, and only in a young pool.
 // - An outage cuts off one site, which has one node. Its owner and its receiver of notifications
