@@ -15,6 +15,7 @@
 #define DELAY_DAEMON_BEHIND  (10 * MINUTE) // two levels behind the node's headers
 #define DELAY_DAEMON_STILL   (10 * MINUTE) // without a new tip, until the node asks its peers
 #define DELAY_DAEMON_STALLED (30 * MINUTE) // age of its tip, if it is six levels behind
+#define DELAY_DAEMON_PAUSE   (45 * MINUTE) // without a new tip, on the main network of Litecoin
 #define DELAY_HEADERS_POLL   MINUTE
 #define DELAY_AUX_BEHIND     (20 * MINUTE) // without a new tip
 #define DELAY_AUX_CRAWL      (40 * MINUTE) // with fewer than six blocks

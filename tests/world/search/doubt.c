@@ -68,7 +68,7 @@ static void update_due(struct site_sources *own, const struct stage *stage, cons
                   (stage_now(stage) - site->changed_ms > DELAY_LOOK ||
                    spell_has_lasted(&doubt->is_due, DELAY_PEER_SILENT));
     // First node ends it, except at a site.
-    is_due &= stage->plan->sites[site->number].has_name || site->renewed_ms == 0 ||
+    is_due &= stage->plan->sites[site->number].is_one_of_several || site->renewed_ms == 0 ||
               stage_now(stage) - site->renewed_ms > STAGE_STEP_MS;
     spell_set(&doubt->is_due, is_due, stage_now(stage));
     // Without a current daemon, the node may learn of an earlier level only after its loss.

@@ -252,6 +252,7 @@ static const struct {
     [POOL_PRUNES] = {"the pool prunes", .read = has_pruned},
     [STORE_IS_DAMAGED] = {"a damaged page", .line = STAGE_REPAIR_LINE, .after_ms = 30 * MINUTE},
     [LINE_IS_DOWN] = {"a line is down", .read = doubts_line},
+    [LINE_IS_NARROW] = {"a line is narrow", .alert = "apart"},
     [DAEMON_SYNCS] = {"a daemon syncs", .read = waits_for_flush},
     [DAEMON_IS_OUTDATED] = {"a daemon is outdated", .alert = "daemon_version"},
     [LOGIN_LACKS_DOGECOIN] = {"a login lacks Dogecoin", .line = "user name refused"},

@@ -384,6 +384,15 @@ static void cut_line(struct stage *stage, struct site *site, const struct plan_e
     host_set_line_down(host, lasts(stage, event));
 }
 
+static void narrow_line(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    for (const struct site *peer = stage->sites; peer < stage->sites + stage->sites_count; peer++) {
+        if (peer != site)
+            host_set_narrow(shoal_host(site->node), shoal_host(peer->node), lasts(stage, event));
+    }
+    site->narrow_until_ms = lasts(stage, event) ? INT64_MAX : stage_now(stage) + DELAY_MEETING;
+}
+
 static void delay_daemon(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     static const int64_t delays_ms[] = {22 * SECOND, 122 * SECOND, 302 * SECOND}; // between looks
@@ -799,6 +808,10 @@ static const struct event_type types[PLAN_EVENT_KINDS] = {
                       .begin = cut_line,
                       .end = cut_line,
                       .ways = {"loses its internet line"}},
+    [LINE_IS_NARROW] = {.lasts_max_ms = 45 * MINUTE,
+                        .begin = narrow_line,
+                        .end = narrow_line,
+                        .ways = {"has a line to its peers that drops large packets"}},
     [DAEMON_SYNCS] = {.part = PART_COIN,
                       .lasts_max_ms = 100 * MINUTE,
                       .begin = sync_daemon,

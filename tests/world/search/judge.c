@@ -7,7 +7,8 @@
 // - An outage cuts off one site, which has one node. Its owner and its receiver of notifications
 //   are on its LAN.
 // - At most one site is unreachable, so no story depends on a punch between two closed routers.
-// - Stories have no other partitions, proxies, second daemons, daemons that reject blocks,
+// - Apart from one narrow line, stories have no other partitions, proxies, second daemons, daemons
+// that reject blocks,
 //   `upstream-url = pool` or earlier releases. Fall-back pools do not retarget, and a full disk
 //   affects only the store.
 // - A node changes pools only in Settings: to a copy of its pool in which it is alone, and back.

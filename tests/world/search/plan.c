@@ -282,7 +282,7 @@ static void draw_failing_device(struct seeded *rng, struct plan *plan, unsigned 
     struct plan_event off = outage;
     struct plan_site *site = &plan->sites[outage.site];
     plan->age_ms = 10 * MINUTE; // for its first shares
-    site->has_name = chance(rng, 50);
+    site->is_one_of_several = chance(rng, 50);
     site->devices[0].is_present = site->devices[0].fails = true;
     outage.kind = chance(rng, 60) ? NODE_IS_OFF : NODE_IS_DRAINED;
     outage.way = below(rng, event_ways(outage.kind));
@@ -297,7 +297,8 @@ static void draw_failing_device(struct seeded *rng, struct plan *plan, unsigned 
 }
 
 // These events take the places of the last ones before the move. The stall is long enough for its
-// daemon's tip to become half an hour old.
+// daemon's tip to become half an hour old. With an odd seed, it outlasts Litecoin's limit for a
+// pause.
 static void draw_main_rules(struct seeded *rng, struct plan *plan, unsigned sites)
 {
     static const enum plan_event_kind kinds[] = {DAEMON_STALLS, DAEMON_IS_OUTDATED,
@@ -307,6 +308,8 @@ static void draw_main_rules(struct seeded *rng, struct plan *plan, unsigned site
         int64_t most_ms = event_type(event.kind)->lasts_max_ms;
         event.at_ms = draw_start(rng, plan, EVENTS_MIN);
         event.lasts_ms = event.kind == DAEMON_STALLS ? most_ms : draw_length(rng, most_ms);
+        if (event.kind == DAEMON_STALLS && plan->coin == PLAN_LITECOIN && plan->seed % 2 == 1)
+            event.lasts_ms += 20 * MINUTE;
         plan->sites[event.site].settings.has_daemon[COIN_OWN] |= event.kind != LOGIN_LACKS_DOGECOIN;
         for (struct plan_event *at = plan->events; at < plan->events + EVENTS_MAX; at++)
             at->is_present &= !events_exclude(at, &event);
@@ -589,6 +592,21 @@ static void draw_crawl(struct seeded *rng, struct plan *plan, unsigned sites)
     plan->events[PLAN_SLOT_CRAWL] = crawl;
 }
 
+// The line becomes narrow during a short outage, so that its node has links to fetch afterwards.
+// The event takes the place of the last one before the move.
+static void draw_narrow_line(struct seeded *rng, struct plan *plan, unsigned sites)
+{
+    struct plan_event narrow = draw_condition(rng, plan, LINE_IS_NARROW, sites);
+    narrow.is_present = true;
+    narrow.at_ms += plan->age_ms == 0 ? STARTS_MS / 2 : 0;
+    plan->events[EVENTS_MAX - 1] = narrow;
+    plan->events[PLAN_SLOT_LINE] = (struct plan_event){.is_present = true,
+                                                       .kind = LINE_IS_DOWN,
+                                                       .site = narrow.site,
+                                                       .at_ms = narrow.at_ms,
+                                                       .lasts_ms = 3 * MINUTE};
+}
+
 // The draws for one kind of story that come after all others; see plan.h.
 static void draw_last(struct seeded *rng, struct plan *plan, unsigned sites)
 {
@@ -639,10 +657,13 @@ struct plan plan_draw(struct plan_origin origin)
     if (origin.has_main_rules && plan.coin == PLAN_CASH)
         plan.coin = PLAN_LITECOIN;
     plan.pool = PICK(&rng, pools);
+    if (origin.has_narrow_line)
+        plan.pool = PLAN_PRIVATE;
     if (chance(&rng, 50))
         plan.age_ms = chance(&rng, 96) ? 25 * MINUTE : 9 * HOUR;
     unsigned sites = PICK(&rng, counts);
-    if ((origin.has_rest || plan.store == PLAN_STORE_OUTDATED) && sites == 1)
+    if ((origin.has_rest || origin.has_narrow_line || plan.store == PLAN_STORE_OUTDATED) &&
+        sites == 1)
         sites = 2;
     for (unsigned i = 0; i < sites; i++)
         draw_site(&rng, &plan, i, sites);
@@ -682,6 +703,8 @@ struct plan plan_draw(struct plan_origin origin)
     draw_sync(&rng, &plan, sites);
     draw_slow_disk(&rng, &plan, sites);
     draw_last(&rng, &plan, sites);
+    if (origin.has_narrow_line)
+        draw_narrow_line(&rng, &plan, sites);
     derive_ways(&plan);
     return plan;
 }
@@ -694,7 +717,7 @@ bool plan_serves_guests(const struct plan *plan, unsigned site)
             (has_newcomers ? site == 0 : at->kind == GUESTS_IDLE && at->site == site))
             return true;
     }
-    return plan->pool == PLAN_PUBLIC || plan->sites[site].has_name;
+    return plan->pool == PLAN_PUBLIC || plan->sites[site].is_one_of_several;
 }
 
 bool plan_borrows_by_default(const struct plan *plan, unsigned site)

@@ -55,8 +55,9 @@ struct plan_origin {
     enum plan_activation activation;
     bool has_real_devices;
     bool has_failing_device;
-    bool has_rest;       // in a public pool
-    bool has_main_rules; // see main_rules.h
+    bool has_rest;        // in a public pool
+    bool has_main_rules;  // see main_rules.h
+    bool has_narrow_line; // in a private pool
     enum plan_store store;
 };
 
@@ -97,7 +98,8 @@ struct plan_terms {
 // Site 0 is always present and reachable. It is the first node, and the only seed. Only site 1 may
 // be closed.
 struct plan_site {
-    bool is_present, is_closed, has_name;
+    bool is_present, is_closed;
+    bool is_one_of_several; // it has site = 1. Every node has a name.
     // Only site 0 of a club. Its file keeps first-node, and its owner turns that on again whenever
     // all other nodes are off.
     bool stays_first;
@@ -148,6 +150,7 @@ enum plan_event_kind {
     DAEMON_LEAVES_BITCOIN,
     OLD_MINER_LACKS_DOGECOIN,
     FALL_BACK_REFUSES_DOGECOIN,
+    LINE_IS_NARROW,
     PLAN_EVENT_KINDS
 };
 

@@ -16,12 +16,12 @@ struct absence_memory {
 
 static void check_report(struct judge *judge, const struct device *device, struct json_value body)
 {
-    bool has_name = judge->stage->plan->sites[device->site->number].has_name;
+    bool is_one_of_several = judge->stage->plan->sites[device->site->number].is_one_of_several;
     bool is_called_stopped = strstr(text_at(body, "title"), "stopped mining") != nullptr;
     bool is_alarm = strcmp(text_at(body, "event"), "worker_away") == 0;
     bool is_true = !stage_is_off(judge->stage, device) ||
                    device->departure != (is_called_stopped ? DEPARTURE_SENT : DEPARTURE_OWN);
-    if (!is_true || is_alarm != (is_called_stopped || !has_name))
+    if (!is_true || is_alarm != (is_called_stopped || !is_one_of_several))
         judge_fail(judge, "wrong absence", "node %s reports %s: \"%s\"", device->site->name,
                    text_at(body, "event"), text_at(body, "title"));
 }

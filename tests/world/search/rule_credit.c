@@ -1,7 +1,8 @@
 // In calm times, every node credits every share that has earned it. In other times, this rule
 // counts the shares that a peer does not credit, and rule_problems.c demands that the owner is
-// told.
+// told. The owner is also told if the own node has dropped a link that was once its best one.
 #include <stdlib.h>
+#include <string.h>
 #include "node/coin/pow/target.h"
 #include "tests/world/search/delays.h"
 #include "tests/world/search/events.h"
@@ -222,12 +223,49 @@ static void look(struct judge *judge, void *context)
     }
 }
 
+static bool is_held(const struct site *site, const struct find *find)
+{
+    for (int64_t from = find->best_link_height;;) {
+        struct json_value page =
+            shoal_ask(site->node, "{\"command\":\"credits\",\"from\":%lld}", (long long)from);
+        if (judge_mentions(page, find->share.id))
+            return true;
+        if (!json_to_i64(value_at(page, "next"), &from))
+            return judge_mentions(shoal_ask(site->node, "loose"), find->share.id);
+    }
+}
+
+// A link was the best one if a later find of its site has had it as such. A new process forgets a
+// loss that it has not reported yet. One link in ten is checked, and each loss covers several.
+static void demand_news(struct judge *judge, const struct site *site)
+{
+    const struct stage *stage = judge->stage;
+    const struct find *last = nullptr;
+    size_t count = 0;
+    if (!shoal_is_running(site->node) || site->is_elsewhere || site->damaged_ms > 0 ||
+        stage->outdated_site != nullptr ||
+        inbox_count(site->inbox, "deep_fork") + inbox_count(site->inbox, "chain_replaced") > 0)
+        return;
+    for (const struct find *at = stage->finds; at < stage->finds + stage->finds_count; at++) {
+        if (at->device->site != site || !at->is_for_pool || at->at_ms < site->started_ms ||
+            at->at_ms < site->upgraded_ms)
+            continue;
+        if (last != nullptr && !is_detached(stage, last) &&
+            strcmp(at->best_link, last->share.id) == 0 && count++ % 10 == 0 && !is_held(site, last))
+            judge_fail(judge, "untold loss of credit", "node %s has dropped its link %s",
+                       site->name, last->share.id);
+        last = at;
+    }
+}
+
 // Guards this rule: a story without events must be calm for most of its grains.
 static void conclude(struct judge *judge, void *context)
 {
     const struct credit_memory *memory = context;
     const struct stage *stage = judge->stage;
     size_t found = 0;
+    for (const struct site *site = stage->sites; site < stage->sites + stage->sites_count; site++)
+        demand_news(judge, site);
     for (size_t i = 0; i < memory->finds_count; i++)
         found += stage->finds[i].is_grain && stage->finds[i].is_for_pool;
     if (plan_end_ms(stage->plan) == 0 && memory->grains_count < found / 2)

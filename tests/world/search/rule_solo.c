@@ -1,6 +1,6 @@
-// A node finds no link while it is alone, while it must doubt its line, while its daemon is on a
-// fork, or while new blocks look old. It mines solo for one of these reasons only as long as that
-// reason lasts.
+// A node finds no link while it is alone or apart, while it must doubt its line, while its daemon
+// is on a fork, or while new blocks look old. It mines solo for one of these reasons only as long
+// as that reason lasts.
 #include "tests/world/search/delays.h"
 #include "tests/world/search/judge.h"
 
@@ -8,6 +8,12 @@ struct solo_memory {
     size_t finds_count; // that are checked
     struct spell has_old_tips[PLAN_SITES_MAX], is_alone[PLAN_SITES_MAX];
     int64_t synced_ms[PLAN_SITES_MAX]; // when it last was certainly synced with a peer
+    // The height of its best link, as last seen, and since when no other node's has been as high
+    int64_t heights[PLAN_SITES_MAX];
+    struct lead {
+        int64_t height;
+        struct spell lasts;
+    } leads[PLAN_SITES_MAX];
 };
 
 static void check_find(struct judge *judge, const struct find *find,
@@ -21,6 +27,8 @@ static void check_find(struct judge *judge, const struct find *find,
     else if (spell_has_lasted(&memory->is_alone[site->number],
                               DELAY_PEER_SILENT + DELAY_ALONE + DELAY_LOOK))
         check = "link while alone";
+    else if (spell_has_lasted(&memory->leads[site->number].lasts, DELAY_ALONE + DELAY_LOOK))
+        check = "link while apart";
     else if (spell_has_lasted(&memory->has_old_tips[site->number], DELAY_LOOK))
         check = "link with old tips";
     else if (spell_has_lasted(&own->coins[COIN_OWN].is_forked, DELAY_SWITCH) &&
@@ -39,6 +47,30 @@ static void check_reason(struct judge *judge, const struct site *site, const cha
                    "node %s makes no jobs for the pool", site->name);
 }
 
+// A node that has long had a higher link than any other one is certainly apart. A live upgrade
+// begins its two minutes anew.
+static void follow_lead(const struct judge *judge, const struct site *site, bool is_exempt,
+                        struct solo_memory *memory)
+{
+    const struct stage *stage = judge->stage;
+    struct lead *lead = &memory->leads[site->number];
+    int64_t highest = 0;
+    for (const struct site *at = stage->sites; at < stage->sites + stage->sites_count; at++) {
+        int64_t *height = &memory->heights[at->number];
+        if (!at->is_elsewhere)
+            (void)json_to_i64(value_at(judge->statuses[at->number], "tip.height"), height);
+        highest = at != site && *height > highest ? *height : highest;
+    }
+    int64_t own = memory->heights[site->number];
+    if (!lead->lasts.is_on)
+        lead->height = own;
+    spell_set(&lead->lasts,
+              stage->plan->pool == PLAN_PRIVATE && !is_exempt && !site->is_elsewhere &&
+                  highest < lead->height && lead->height <= own &&
+                  stage_now(stage) - site->changed_ms > DELAY_LOOK,
+              stage_now(stage));
+}
+
 // joining.md, "While you are alone". First node has ended at a sync, unless the node has forgotten
 // that, or its owner has turned it on since. A site in a club stays synced.
 static void follow_peers(const struct judge *judge, const struct site *site,
@@ -53,7 +85,8 @@ static void follow_peers(const struct judge *judge, const struct site *site,
     bool may_be_first =
         *synced_ms <= site->renewed_ms || *synced_ms <= site->forgot_ms || site->damaged_ms > 0;
     bool is_exempt = stage->plan->pool != PLAN_PUBLIC &&
-                     (stage->plan->sites[site->number].has_name || may_be_first);
+                     (stage->plan->sites[site->number].is_one_of_several || may_be_first);
+    follow_lead(judge, site, is_exempt, memory);
     bool had_peer = spell_is_recent(&own->doubt.may_be_connected, STAGE_STEP_MS);
     spell_set(&memory->is_alone[site->number], !had_peer && !is_exempt && !site->is_elsewhere,
               stage_now(stage));

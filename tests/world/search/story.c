@@ -67,7 +67,7 @@ static void print_site(const struct plan *plan, unsigned number)
     printf("  node %c: %s", 'a' + number, settings->has_daemon[COIN_OWN] ? "daemon" : "no daemon");
     print_if(settings->has_daemon[COIN_AUX], "Dogecoin daemon");
     print_if(plan_coins(plan) == 2 && !settings->requires_aux, "aux-required = 0");
-    print_if(site->has_name, "has a name");
+    print_if(site->is_one_of_several, "is part of a site");
     print_if(site->stays_first, "stays first");
     print_if(plan_habit(plan, number) != HABIT_OPEN, habit_traits(plan_habit(plan, number))->name);
     print_if(settings->lends, "lends");
