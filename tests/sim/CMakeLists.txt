@@ -10,7 +10,7 @@ shoal_program(sim
     income.c node_watch.c credit/majority.c credit/minority.c credit/mishaps.c credit/stranger.c
     credit/trio.c credit/faults.c credit/pass.c credit/homes.c credit/homes_stories.c
     credit/true_loss.c credit/outages.c credit/apart.c node_daemon.c node_line.c lag_model.c
-    scenario_routers.c ${CMAKE_SOURCE_DIR}/tests/support/heap.c
+    credit/older_links.c scenario_routers.c ${CMAKE_SOURCE_DIR}/tests/support/heap.c
   LINKS shoal_mining shoal_dht share_maker mainline_model crypto_model m)
 # Proof of work has a stand-in (work_model.h), memory is counted (tests/support/heap.h), messages
 # to peers can be intercepted (wire_tap.h), and daemons are models (lag_model.h).

@@ -46,6 +46,9 @@ struct miner {
     bool finds_all_grains;                 // whatever the grain_shift of the net
     struct miner_job jobs[MINER_JOBS_MAX]; // the current job, then those not yet begun
     size_t jobs_count;
+    int64_t pace_ms;       // see miner.h; 0: the devices get each mint
+    struct mint *withheld; // the newest mint, if the devices have not got it
+    int64_t paced_us;      // when they get it
     struct surge surge;
     int64_t renew_us;   // when the node makes the next job
     int64_t share_us;   // when the devices find the next share

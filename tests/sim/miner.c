@@ -150,6 +150,8 @@ void miner_drop_jobs(struct full_node *node)
     income_book(node);
     while (node->miner.jobs_count > 0)
         drop_oldest_job(&node->miner);
+    mint_release(node->miner.withheld);
+    node->miner.withheld = nullptr;
 }
 
 static struct u256 job_target(const struct full_node *node, const struct mint *mint)
@@ -171,6 +173,25 @@ enum work_jobs miner_jobs(struct full_node *node)
     return plan_choose(&facts).jobs;
 }
 
+static void send_job(struct full_node *node, struct mint *mint)
+{
+    struct miner *miner = &node->miner;
+    int64_t now_us = node->net->swarm.sim->now_us;
+    if (miner->jobs_count == MINER_JOBS_MAX)
+        mint_release(miner->jobs[--miner->jobs_count].mint);
+    int64_t from_us = node->net->is_skipping ? now_us : now_us + DELAY_US;
+    miner->jobs[miner->jobs_count++] = (struct miner_job){mint, job_target(node, mint), from_us};
+    miner->withheld = nullptr;
+    miner->paced_us = now_us + 1000 * miner->pace_ms;
+}
+
+static bool can_wait(const struct miner *miner, const struct mint *mint, struct now now)
+{
+    return miner->pace_ms > 0 && miner->jobs_count > 0 &&
+           hash_equal(&miner->jobs[miner->jobs_count - 1].mint->prev, &mint->prev) &&
+           !surge_is_on(&miner->surge, mint, now.mono);
+}
+
 static void make_job(struct full_node *node)
 {
     struct miner *miner = &node->miner;
@@ -182,11 +203,12 @@ static void make_job(struct full_node *node)
         miner->renew_us = now_us + (node_watch_is_resting(node) ? 1000 * JOB_MS : RETRY_US);
         return;
     }
-    if (miner->jobs_count == MINER_JOBS_MAX)
-        mint_release(miner->jobs[--miner->jobs_count].mint);
-    int64_t from_us = node->net->is_skipping ? now_us : now_us + DELAY_US;
-    miner->jobs[miner->jobs_count++] = (struct miner_job){mint, job_target(node, mint), from_us};
     struct now now = sim_now(node->swarm_node->host);
+    mint_release(miner->withheld);
+    if (can_wait(miner, mint, now))
+        miner->withheld = mint;
+    else
+        send_job(node, mint);
     miner->renew_us = now_us + 1000 * surge_job_ms(&miner->surge, mint, now, JOB_MS);
 }
 
@@ -267,7 +289,11 @@ static void work(void *context)
     miner->share_us = -1;
     if (miner->renew_us <= now_us)
         make_job(node);
+    if (miner->withheld != nullptr && miner->paced_us <= now_us)
+        send_job(node, miner->withheld);
     int64_t devices_us = run_devices(node);
+    if (miner->withheld != nullptr)
+        devices_us = earlier(devices_us, miner->paced_us);
     schedule(node, earlier(miner->renew_us, devices_us));
 }
 
@@ -277,6 +303,12 @@ void miner_renew(struct full_node *node)
         return;
     node->miner.renew_us = node->net->swarm.sim->now_us + 1;
     schedule(node, node->miner.renew_us);
+}
+
+void miner_aux_block_arrived(struct full_node *node)
+{
+    node->miner.paced_us = 0;
+    miner_renew(node);
 }
 
 void miner_link_changed(struct full_node *node)

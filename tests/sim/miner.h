@@ -2,6 +2,9 @@
 // node's mint imply, while node/mining/plan.h chooses jobs of the pool. As in a real node, jobs
 // change with each link and block and after 30 s, and node/mining/work/surge.h limits the shares.
 // Devices begin a job half a second after the node has made it, except while time is skipped.
+//
+// `pace_ms` tries a policy that real nodes do not have (credit/older_links.c): the devices keep a
+// job for that long, unless a block of either coin or a surge comes first.
 #ifndef SHOAL_TESTS_SIM_MINER_H
 #define SHOAL_TESTS_SIM_MINER_H
 
@@ -13,9 +16,10 @@ struct payee miner_payee(const struct full_node *node);
 // The jobs that the plan of a real node would give. Only those for the pool are mined.
 enum work_jobs miner_jobs(struct full_node *node);
 void miner_set_hashrate(struct full_node *node, double hashrate);
-// The node has a new block, or a new best link. Both may be called from a callback of the
-// share-chain.
+// The node has a new block of either coin, or a new best link. All may be called from a callback of
+// the share-chain.
 void miner_renew(struct full_node *node);
+void miner_aux_block_arrived(struct full_node *node);
 void miner_link_changed(struct full_node *node);
 // Call it before the node's chain is freed.
 void miner_drop_jobs(struct full_node *node);

@@ -66,6 +66,8 @@ const struct scenario scenarios[] = {
      scenario_outage},
     {"apart", "the members of a club are apart, work in shifts or have wrong clocks", 5, 0,
      scenario_apart},
+    {"older-links", "what it costs if some members' devices get a job only once a minute", 4, 0,
+     scenario_older_links},
     {"thermostat", "the largest miner of a Litecoin pool runs every other hour", 3, 0,
      scenario_thermostat},
     {"homes", "the seed draws up to eight honest homes, with their habits and faults of a month", 8,

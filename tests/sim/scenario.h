@@ -98,6 +98,7 @@ void scenario_return(const struct scenario_run *run);
 void scenario_stall(const struct scenario_run *run);
 void scenario_outage(const struct scenario_run *run);
 void scenario_apart(const struct scenario_run *run);
+void scenario_older_links(const struct scenario_run *run);
 void scenario_thermostat(const struct scenario_run *run);
 void scenario_homes(const struct scenario_run *run);
 void scenario_many_homes(const struct scenario_run *run);
