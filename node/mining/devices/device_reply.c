@@ -37,6 +37,7 @@ static const char *const temperatures[] = {
     "HBOTemp[", // the board of an Avalon Q, whose TMax is 0 while it sleeps
     nullptr,
 };
+static const char *const second_sensors[] = {"\"temp2\":", nullptr};
 // Antminer S9 and L3+; the hottest counts. "temp1" and "temp31" are boards, not chips.
 static const char *const chip_sensors[][2] = {{"\"temp2_"}, {"\"temp3_"}, {"\"temp4_"}};
 static const char *const gigahashes[] = {"\"hashRate\":", nullptr}; // AxeOS
@@ -115,6 +116,11 @@ bool device_reply_read(const void *text, size_t size, struct device_figures *fig
     if (isnan(figures->watts))
         figures->watts = find_avalon_power(reply);
     figures->temperature_c = find_highest(reply, temperatures, TEMPERATURE_MAX);
+    // AxeOS shuts down by the hotter of two sensors. On an Antminer, which has no "temp", this name
+    // is that of a board.
+    if (memmem(text, size, "\"temp\":", strlen("\"temp\":")) != nullptr)
+        figures->temperature_c =
+            fmax(figures->temperature_c, find_highest(reply, second_sensors, TEMPERATURE_MAX));
     bool is_unknown = isnan(figures->temperature_c);
     for (size_t i = 0; is_unknown && i < sizeof(chip_sensors) / sizeof(chip_sensors[0]); i++)
         figures->temperature_c =

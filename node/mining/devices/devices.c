@@ -43,11 +43,12 @@ struct device_round {
 struct device {
     struct devices *devices;
     struct hash256 key; // of its worker
+    char worker[LIMIT_WORKER_NAME + 1];
     struct net_address address;
     struct device_round round;
     unsigned rounds;
     unsigned useful_ways; // bit set of enum way: requests that returned a figure
-    bool has_figures;
+    bool has_figures, is_locked;
     struct device_figures figures;
     struct mono_time read_at, next_at;
     int64_t wait_ms;
@@ -86,7 +87,8 @@ struct devices {
     struct map *all; // key of a worker -> struct device
     uint64_t look;
     struct device_candidates candidates;
-    size_t asked; // devices with a pending request
+    size_t asked;                  // devices with a pending request
+    struct mono_time locked_until; // see is_recent in struct locked_devices
 };
 
 static struct now now_of(const struct devices *devices)
@@ -120,7 +122,7 @@ static void end_round(struct device *device)
         device->has_figures = !isnan(found->watts) || !isnan(found->temperature_c);
         device->read_at = now;
     }
-    device->wait_ms = device->useful_ways != 0
+    device->wait_ms = device->useful_ways != 0 || device->is_locked
                           ? interval_ms
                           : backoff_next(device->wait_ms, interval_ms, INTERVAL_MS_MAX);
     device->next_at = mono_after(now, device->wait_ms);
@@ -158,10 +160,25 @@ static void finish(struct device *device, const void *text, size_t size)
         request_next(device, round->way + 1);
 }
 
+// The web pages of most other devices also need a password, but their figures are at the other
+// port. Only AxeOS answers with this single word.
+static bool is_locked_axeos(const struct http_answer *answer)
+{
+    static const char word[] = "Unauthorized";
+    return answer->result == HTTP_OK && answer->status == 401 &&
+           answer->body->size == strlen(word) &&
+           memcmp(answer->body->data, word, strlen(word)) == 0;
+}
+
 static void on_answered(void *context, const struct http_answer *answer)
 {
+    struct device *device = context;
     bool is_good = answer->result == HTTP_OK && answer->status == 200;
-    finish(context, is_good ? answer->body->data : nullptr, is_good ? answer->body->size : 0);
+    if (answer->result == HTTP_OK)
+        device->is_locked = is_locked_axeos(answer);
+    if (device->is_locked)
+        device->devices->locked_until = mono_after(now_of(device->devices).mono, GOOD_MS);
+    finish(device, is_good ? answer->body->data : nullptr, is_good ? answer->body->size : 0);
 }
 
 static void on_connected(void *context, struct net_connection *connection)
@@ -366,6 +383,7 @@ static void take_up(struct devices *devices, struct device_candidate *candidate)
                                   .address = candidate->address,
                                   .figures.target_c = NAN,
                                   .wait_ms = devices->options.interval_ms};
+        memcpy(device->worker, candidate->worker.name, sizeof(device->worker));
         map_set(devices->all, &device->key, device);
     }
     device->look = devices->look;
@@ -484,6 +502,17 @@ bool devices_find(const struct devices *devices, const struct script *payout, co
         return false;
     *figures = device->figures;
     return true;
+}
+
+struct locked_devices devices_locked(const struct devices *devices, struct now now)
+{
+    struct locked_devices locked = {.is_recent = !mono_is_due(devices->locked_until, now)};
+    const struct device *device;
+    for (size_t cursor = 0; locked.is_recent && (device = map_next(devices->all, &cursor));) {
+        if (device->is_locked && (locked.count++ == 0 || strcmp(device->worker, locked.worker) < 0))
+            locked.worker = device->worker;
+    }
+    return locked;
 }
 
 struct ip devices_address(const struct devices *devices, const struct script *payout,

@@ -55,6 +55,13 @@ bool devices_is_hot(const struct devices *devices, const struct script *payout, 
 // devices share the worker's name, or if devices is nullptr.
 bool devices_find(const struct devices *devices, const struct script *payout, const char *worker,
                   struct now now, struct device_figures *figures);
+// The devices that have answered their last request with a demand for a password.
+struct locked_devices {
+    size_t count;
+    const char *worker; // the first of their names, until the next turn of the loop
+    bool is_recent;     // such an answer came in the last ten minutes; its device may return
+};
+struct locked_devices devices_locked(const struct devices *devices, struct now now);
 // The address at which that device is asked; IP_NONE if it is not.
 struct ip devices_address(const struct devices *devices, const struct script *payout,
                           const char *worker);

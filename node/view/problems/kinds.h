@@ -67,6 +67,7 @@
     X(LENDING_OFF, lending_off)                                                                    \
     X(DEVICE_FAILS, device_fails)                                                                  \
     X(DEVICE_LIMIT, device_limit)                                                                  \
+    X(DEVICE_LOCKED, device_locked)                                                                \
     X(UPDATE_REMINDER, update_reminder)                                                            \
     X(RECEIVER, notify)
 

@@ -1,4 +1,7 @@
-// The problem of devices that are hotter than their limit.
+// The problems of devices that are hotter than their limit, or do not show their temperature.
+#include "node/mining/devices/devices.h"
+#include "node/view/miners/misfit.h"
+#include "node/view/miners/stratum.h"
 #include "node/view/problems/search.h"
 
 static void write_device(struct buffer *text, const struct heat_reading *device)
@@ -35,3 +38,29 @@ static enum finding find(struct problem_search *search)
 PROBLEM_ROW(device_hot, "A miner is too hot", "No connected miner is above its temperature limit",
             SUBJECT_OWN, .find = find, .action = ACTION("Show the temperatures", "#/"),
             .health = HEALTH_OMITS, .is_private = true);
+
+static enum finding find_locked(struct problem_search *search)
+{
+    const struct devices *devices = search->mining->miners.devices;
+    if (devices == nullptr)
+        return FINDING_ABSENT;
+    struct locked_devices locked = devices_locked(devices, view_now(search->view));
+    if (locked.count == 0)
+        return problem_absent_unless(locked.is_recent ||
+                                     view_stratum_totals(search->view).admitting_ms <
+                                         VIEW_REFUSAL_LASTS_MS ||
+                                     problem_is_early(search, VIEW_REFUSAL_LASTS_MS));
+    write_text(&search->text, "A miner demands a password for its readings, so the node cannot "
+                              "warn you if it overheats.");
+    if (locked.worker[0] != '\0')
+        write_format(&search->text, " Its worker name is \"%s\".", locked.worker);
+    if (locked.count > 1)
+        write_text(&search->text, " Other miners are affected, too.");
+    write_text(&search->advice, "In AxeOS, turn off \"Require Auth for Read-Only\" under Security. "
+                                "The password then still protects the miner's settings.");
+    return problem_add(search, (struct view_problem){});
+}
+
+PROBLEM_ROW(device_locked, "A miner refuses power readings",
+            "No miner has demanded a password for its readings lately", SUBJECT_OWN,
+            .find = find_locked, .action = SHOW_WORKERS, .health = HEALTH_OMITS, .is_notice = true);

@@ -18,6 +18,7 @@ struct device {
     double temperature_c;
     double target_c, fan_target_c; // of an Avalon, and of AxeOS; 0: none
     bool is_mute, is_off;
+    const char *refusal; // the body of an answer with status 401; nullptr: it needs no password
     size_t requests;
 };
 
@@ -32,6 +33,11 @@ static void on_request(void *context, const struct http_request *, struct http_r
 {
     struct device *device = context;
     device->requests++;
+    if (device->refusal != nullptr) {
+        reply->status = 401;
+        write_text(reply->text, device->refusal);
+        return;
+    }
     reply->status = device->is_mute ? 500 : 200;
     write_format(reply->text, "{\"power\":17.5,\"temp\":%g", device->temperature_c);
     if (device->target_c > 0)
@@ -177,6 +183,27 @@ WORLD_TEST_V1(heat_lasts_until_the_device_has_cooled, ONLY_V1)
     garage->temperature_c = 60;
     lasting_end("device_hot", &lasting);
     assert_string_equal(told(&shed), "ps");
+}
+
+WORLD_TEST_V1(bitaxe_that_demands_a_password_is_named_until_it_answers, ONLY_V1)
+{
+    struct shed shed = begin(world, LIMIT);
+    struct device *garage = add(&shed, "garage", 60);
+    add(&shed, "antminer", 60)->refusal = "<html><title>401 - Unauthorized</title></html>";
+    pass(&shed, 20);
+    assert_int_equal(inbox_count(shed.hook, "device_locked"), 0);
+    garage->refusal = "Unauthorized";
+    const struct lasting lasting = {.node = shed.scene.node,
+                                    .hook = shed.hook,
+                                    .step = redial,
+                                    .context = &shed,
+                                    .step_ms = 30 * SECOND,
+                                    .span_ms = 17 * MINUTE};
+    lasting_keep("device_locked", &lasting);
+    assert_contains(text_at(inbox_messages(shed.hook, "device_locked"), "0.body.message"),
+                    "garage");
+    garage->refusal = nullptr;
+    lasting_end("device_locked", &lasting);
 }
 
 WORLD_TEST_V1(device_that_hovers_at_the_limit_causes_one_message, ONLY_V1)

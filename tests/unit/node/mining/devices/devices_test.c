@@ -358,6 +358,9 @@ UNIT_TEST(replies_of_known_firmware_are_read_and_others_are_not)
         {"{\"temp_num\":3,\"temp6\":62,\"temp2_1\":0,\"temp2_6\":78,\"temp2_16\":105,"
          "\"temp3_6\":0,\"temp_max\":62}",
          NAN, 105},
+        {"{\"temp\":62,\"temp2\":74.5}", NAN, 74.5},
+        {"{\"temp\":62,\"temp2\":-1}", NAN, 62},
+        {"{\"temp\":-1,\"temp2\":58}", NAN, 58},
         {"{\"temp2_6\":78,\"temp3_6\":84}", NAN, 84},
         {"{\"temp1\":55,\"temp2_1\":61,\"temp2_2\":255,\"temp31\":70,\"temp4_1\":64}", NAN, 64},
         {"{\"temp_num\":4,\"temp2\":55,\"temp2_1\":0,\"temp4_1\":0,\"temp_max\":55}", NAN, NAN},
