@@ -93,6 +93,7 @@ enum note_kind {
     NOTE_ROOMS,          // This user agent had to reconnect for these rooms, on any host.
     NOTE_DIVERTED_ROOMS, // A diverted miner had to reconnect for these rooms.
     NOTE_NOT_DIVERTED,   // The miner was diverted, but no pool served it.
+    NOTE_ROLLS,          // The miner has rolled version bits unasked.
     NOTE_KINDS_COUNT
 };
 

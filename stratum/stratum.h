@@ -53,7 +53,7 @@ enum stratum_verdict : uint8_t {
     STRATUM_JOB_UNKNOWN,     // 21
     STRATUM_STALE,           // 21: the job is of an earlier block
     STRATUM_TIME_INVALID,    // 20: ntime outside min_time .. now + 7200 s (fast blocks: 600 s)
-    STRATUM_VERSION_INVALID, // 20: version bits outside the negotiated mask
+    STRATUM_VERSION_INVALID, // 20: version bits outside the mask (shares/rolling.h)
     STRATUM_DUPLICATE,       // 22
     STRATUM_BUSY,            // 20: too many shares of one job
     STRATUM_LOW_DIFFICULTY,  // 23
@@ -677,12 +677,8 @@ struct stratum_rebuffs {
     size_t recent_bans;         // bans within STRATUM_BANNED_MS
     const char *banned_worker;  // a banned worker, else one not back since its ban, else nullptr
     const char *ban_text;       // a sentence with the reason for that ban; static
-    bool invalid_lacks_rolling, banned_lacks_rolling; // STRATUM_ROLLING_ADVICE suits that worker
+    const char *invalid_advice, *ban_advice; // static sentences for those two workers
 };
-// ckproxy lets its devices roll the version, but neither negotiates nor forwards these bits.
-#define STRATUM_ROLLING_ADVICE                                                                     \
-    "It has not negotiated version rolling (AsicBoost): if it is a proxy, connect the ASICs "      \
-    "directly"
 struct stratum_turned_away {
     struct stratum_rebuffs nearby; // in the node's own network, and so the owner's
     struct stratum_rebuffs all;    // with the remote ones, which may be strangers

@@ -9,6 +9,7 @@
 // Scales the cap on the work that a remote connection's rejected share counts for (believed_work).
 #define REJECTED_FACTOR 4
 #define ECHO_MS         1000
+#define REJECTS_FADING  0.99 // about the last 100 rejected shares decide the advice
 
 static struct now now_of(const struct node_waste *waste)
 {
@@ -98,6 +99,9 @@ static void count_rejected(struct node_waste *waste, const struct stratum_checke
         share.work = fmin(share.work, believed_work(waste, &miner));
     if (share.work <= 0)
         return;
+    for (size_t i = 0; i < STRATUM_VERDICTS_COUNT; i++)
+        waste->rejected[i] *= REJECTS_FADING;
+    waste->rejected[checked->verdict] += share.work;
     count(waste, COIN_OWN, share);
     if (miner.has_own_jobs && miner.aux_payout != nullptr &&
         waste->work->plan.coins[COIN_AUX].is_mined)

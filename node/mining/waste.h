@@ -25,7 +25,8 @@ struct node_waste {
         struct mono_time news_at;
         double news_gap_ms; // a moving average
     } coins[COINS_COUNT];
-    struct channel_id echoing; // the last miner that has repeated a share at once
+    double rejected[STRATUM_VERDICTS_COUNT]; // work by verdict; it fades with each rejected share
+    struct channel_id echoing;               // the last miner that has repeated a share at once
     struct wall_time echo_at;
 };
 

@@ -1,6 +1,8 @@
 #include "stratum/admission/turned_away.h"
 #include <string.h>
 #include "stratum/devices/devices.h"
+#include "stratum/shares/advice.h"
+#include "stratum/shares/submit.h"
 
 // A sound miner can begin with a burst of invalid shares, and a slow one with a few.
 #define INVALID_SHARES_MIN 10
@@ -83,14 +85,29 @@ static struct rebuffed *note(const struct channel *channel, enum rebuff rebuff, 
                                 .ip = session->peer.ip,
                                 .group = stratum_group_of(&channel->payee),
                                 .user = channel->user,
-                                .payout = channel->payee.payout,
-                                .lacks_rolling = device_lacks_rolling(channel)};
+                                .payout = channel->payee.payout};
     return unused;
 }
 
 void turned_away_add(const struct channel *channel, enum rebuff rebuff)
 {
     note(channel, rebuff, STRATUM_UNSERVED_MS);
+}
+
+static void set_verdict(struct rebuffed *entry, const struct channel *channel,
+                        enum stratum_verdict verdict)
+{
+    entry->verdict = verdict;
+    entry->lacks_rolling = verdict == STRATUM_LOW_DIFFICULTY && device_lacks_rolling(channel);
+}
+
+void turned_away_note_invalid(const struct channel *channel, enum stratum_verdict verdict)
+{
+    struct rebuffed *entry = note(channel, REBUFF_INVALID_SHARE, STRATUM_UNSERVED_MS);
+    if (entry == nullptr)
+        return;
+    share_counts_add(&entry->invalid, verdict);
+    set_verdict(entry, channel, submit_main_offence(&entry->invalid));
 }
 
 void turned_away_note_ban(const struct channel *channel, enum stratum_close reason)
@@ -101,6 +118,9 @@ void turned_away_note_ban(const struct channel *channel, enum stratum_close reas
     entry->ban_reason = reason;
     entry->banned_at = channel->session->engine->now.wall;
     entry->has_mined = false;
+    set_verdict(entry, channel,
+                reason == STRATUM_CLOSE_FLOOD ? STRATUM_ACCEPTED
+                                              : submit_main_offence(&channel->shares));
 }
 
 // The entry of a ban stays, because a faulty miner often mines between two bans.
@@ -155,6 +175,13 @@ void stratum_forget_unserved(struct stratum *stratum, enum stratum_group group)
     forget_group(stratum->turned_away.remote.of[REBUFF_NO_WORK], group);
 }
 
+static const char *advice_of(const struct rebuffed *entry)
+{
+    return entry->lacks_rolling ? ADVICE_ROLLING ". Otherwise check its mining algorithm, firmware "
+                                                 "and overclocking."
+                                : advice_for_reason(entry->verdict);
+}
+
 static void add_counts(struct stratum_rebuffs *counts, const struct rebuffed_lists *lists,
                        int64_t logins_ms_min, struct now now)
 {
@@ -169,7 +196,7 @@ static void add_counts(struct stratum_rebuffs *counts, const struct rebuffed_lis
             if (counts->invalid++ > 0)
                 continue;
             counts->invalid_worker = entry->user.text + entry->user.worker_at;
-            counts->invalid_lacks_rolling = entry->lacks_rolling;
+            counts->invalid_advice = advice_of(entry);
         }
     }
 }
@@ -201,8 +228,7 @@ static void add_bans(struct stratum_rebuffs *counts, const struct stratum *strat
     if (named != nullptr) {
         counts->banned_worker = named->user.text + named->user.worker_at;
         counts->ban_text = ban_text(named);
-        counts->banned_lacks_rolling =
-            named->lacks_rolling && named->ban_reason != STRATUM_CLOSE_FLOOD;
+        counts->ban_advice = advice_of(named);
     }
 }
 

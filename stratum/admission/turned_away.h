@@ -9,6 +9,7 @@
 
 #include "stratum/stratum.h"
 #include "stratum/login/user_name.h"
+#include "stratum/shares/counts.h"
 
 #define TURNED_AWAY_MAX 32
 
@@ -28,8 +29,10 @@ struct rebuffed {
     struct script payout;
     enum stratum_close ban_reason; // of the last ban
     struct wall_time banned_at;
-    bool has_mined;     // it has mined since banned_at
-    bool lacks_rolling; // see device_lacks_rolling
+    bool has_mined;               // it has mined since banned_at
+    struct share_counts invalid;  // of REBUFF_INVALID_SHARE, on all its connections
+    enum stratum_verdict verdict; // the most frequent one of its invalid shares; ACCEPTED: none
+    bool lacks_rolling;           // that may explain the verdict; see device_lacks_rolling
 };
 
 struct turned_away {
@@ -44,6 +47,8 @@ bool turned_away_is_nearby(const struct stratum_peer *peer);
 void turned_away_add(const struct channel *channel, enum rebuff rebuff);
 bool turned_away_has(const struct channel *channel, enum rebuff rebuff);
 void turned_away_settle(const struct channel *channel, enum rebuff rebuff);
+// The miner has sent an invalid share, and no valid one.
+void turned_away_note_invalid(const struct channel *channel, enum stratum_verdict verdict);
 // The engine has banned the miner's address for its offence.
 void turned_away_note_ban(const struct channel *channel, enum stratum_close reason);
 // The engine has accepted the first share of this channel.

@@ -4,6 +4,7 @@
 #include "node/coin/pow/sha256.h"
 #include "stratum/feeds/feeds.h"
 #include "stratum/jobs/jobs.h"
+#include "stratum/shares/rolling.h"
 #include "stratum/v2/session.h"
 
 #define RATE_REPORT_MS   600000
@@ -52,6 +53,7 @@ void channel_close(struct channel *channel, enum stratum_close reason)
     if (reason == STRATUM_CLOSE_DISCONNECTED || reason == STRATUM_CLOSE_RESUMED ||
         reason == STRATUM_CLOSE_INVALID_SHARES)
         screening_note_hang_up(channel);
+    rolling_remember(channel->session);
     channel->is_closed = true;
     channel_count(channel, -1);
     feed_leave(channel);

@@ -7,6 +7,7 @@
 #include "stratum/connections/connections.h"
 #include "stratum/devices/devices.h"
 #include "stratum/jobs/jobs.h"
+#include "stratum/shares/advice.h"
 #include "stratum/shares/hashing.h"
 #include "stratum/shares/submit.h"
 #include "stratum/v1/v1.h"
@@ -364,9 +365,9 @@ void session_offend(struct channel *channel, enum ban_offence offence, enum stra
               LOG_TEXT("address", session->peer.text), LOG_TEXT("why", stratum_close_text(reason)),
               LOG_I64("seconds", stratum->config.ban_ms / 1000));
     turned_away_note_ban(channel, reason);
-    if (reason == STRATUM_CLOSE_INVALID_SHARES && device_lacks_rolling(channel))
-        session->dialect->message(session,
-                                  "Miner banned for invalid shares. " STRATUM_ROLLING_ADVICE);
+    if (reason == STRATUM_CLOSE_INVALID_SHARES && device_lacks_rolling(channel) &&
+        submit_main_offence(&channel->shares) == STRATUM_LOW_DIFFICULTY)
+        session->dialect->message(session, "Miner banned for invalid shares. " ADVICE_ROLLING);
     session_close(session, reason);
 }
 

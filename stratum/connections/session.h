@@ -33,6 +33,9 @@ enum session_protocol {
     SESSION_V2,
 };
 
+// Whether a miner rolls version bits that it has not negotiated. See rolling.h.
+enum unasked_rolling : uint8_t { UNASKED_NONE, UNASKED_RECALLED, UNASKED_SEEN };
+
 // These answers wait for the miner's login or its first job. See failover.c.
 struct withheld {
     struct buffer answers;
@@ -64,6 +67,7 @@ struct session {
     bool is_failing_over;  // The miner was refused and is closed soon. See failover_begin.
     bool is_working_guest; // This guest has an accepted share, so it is in the list `working`.
     uint8_t junk_lines;
+    enum unasked_rolling unasked;
     enum stratum_close close_reason;
     uint32_t channels_count; // It counts `channels`, and stands here to avoid padding.
 

@@ -10,6 +10,8 @@
 #include "stratum/admission/admission.h"
 #include "stratum/devices/devices.h"
 #include "stratum/feeds/feeds.h"
+#include "stratum/shares/advice.h"
+#include "stratum/shares/rolling.h"
 
 #define V2_COINBASE_MAX 65000  // its messages have 16-bit lengths
 #define REPEAT_MS       600000 // before the same refusal is logged again
@@ -375,7 +377,7 @@ void device_report_too_easy(struct channel *channel, double difficulty)
 bool device_lacks_rolling(const struct channel *channel)
 {
     const struct session *session = channel->session;
-    return session->kind->may_be_proxy && session->version_mask == 0 &&
+    return session->kind->may_be_proxy && rolling_known(session) == 0 &&
            !session->engine->algorithm->is_slow;
 }
 
@@ -385,7 +387,7 @@ void device_refuse_broken(struct channel *channel, const struct job *control)
         "Device refused by pool %s: all its shares are invalid, even with a coinbase of only "
         "%zu bytes. Check its mining algorithm and its hardware%s",
         channel->session->engine->config.pool_name, job_coinbase_size(control),
-        device_lacks_rolling(channel) ? ". " STRATUM_ROLLING_ADVICE : "");
+        device_lacks_rolling(channel) ? ". " ADVICE_ROLLING : "");
     device_report(channel, error.text);
     device_refuse(channel, nullptr, error.text, "all-shares-invalid");
 }

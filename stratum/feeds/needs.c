@@ -6,6 +6,7 @@
 #include "stratum/devices/devices.h"
 #include "stratum/feeds/feeds.h"
 #include "stratum/jobs/jobs.h"
+#include "stratum/shares/rolling.h"
 #include "stratum/v2/session.h"
 
 bool stratum_is_node(const char *user_agent)
@@ -28,9 +29,8 @@ static uint32_t rolled_bits(const struct session *session)
 {
     if (session->engine->algorithm->is_slow)
         return 0;
-    bool is_probe = session->version_mask == 0 && session->v2 == nullptr &&
-                    session->kind->failover == MINER_FAILS_ON_CLOSE;
-    return is_probe ? session->engine->config.version_mask : session->version_mask;
+    return session->kind->failover == MINER_FAILS_ON_CLOSE ? rolling_allowed(session)
+                                                           : rolling_known(session);
 }
 
 struct stratum_needs needs_of(const struct channel *channel)

@@ -8,7 +8,9 @@
 #include "stratum/feeds/feeds.h"
 #include "stratum/jobs/ntime.h"
 #include "stratum/jobs/jobs.h"
+#include "stratum/shares/advice.h"
 #include "stratum/shares/hashing.h"
+#include "stratum/shares/rolling.h"
 
 // Full nodes refuse a block whose time is further ahead of their clocks.
 #define TIME_AHEAD_MAX 7200 // seconds
@@ -62,7 +64,7 @@ static enum stratum_verdict submit_check(const struct channel *channel, struct s
         return STRATUM_STALE;
     if (!is_time_valid(stratum, &submit->sent, solution->time))
         return STRATUM_TIME_INVALID;
-    uint32_t rollable = channel->session->version_mask & ~job->work->version_fixed;
+    uint32_t rollable = rolling_allowed(channel->session) & ~job->work->version_fixed;
     if (((solution->version ^ job->work->version) & ~rollable) != 0)
         return STRATUM_VERSION_INVALID;
     return STRATUM_ACCEPTED;
@@ -142,11 +144,19 @@ static void answer_rejected(struct channel *channel, const struct answer *answer
     const struct verdict_row *row = &rows[verdict];
     answers_reject(channel, answer, verdict);
     if (row->is_offence && channel->work_accepted <= 0)
-        turned_away_add(channel, REBUFF_INVALID_SHARE);
+        turned_away_note_invalid(channel, verdict);
     if (row->is_offence && !is_excused)
         session_offend(channel, row->offence, STRATUM_CLOSE_INVALID_SHARES);
     if (verdict != STRATUM_BUSY)
         count_reject(channel);
+}
+
+enum stratum_verdict submit_main_offence(const struct share_counts *counts)
+{
+    double offences[STRATUM_VERDICTS_COUNT];
+    for (size_t i = 0; i < STRATUM_VERDICTS_COUNT; i++)
+        offences[i] = rows[i].is_offence ? (double)share_counts_get(counts, i) : 0;
+    return advice_main_reason(offences);
 }
 
 // A faulty chip can report each result hundreds of times. A ban would cost its owner the first
@@ -283,12 +293,22 @@ static bool is_aux_block(const struct job *job, const struct hash256 *hash)
     return has_block && !u256_is_zero(target) && target_is_met(hash, target);
 }
 
-// True if the miner has rolled only version bits that it negotiated, but the work forbids some.
-static bool has_forbidden_bits(const struct channel *channel, const struct submit *submit)
+struct rolled_bits {
+    bool is_forbidden; // the miner may roll them all, but the work forbids some
+    bool must_leave;   // they are the first that it has rolled, and its assigned feed forbids some
+};
+
+// For a share that meets its target, because only that proves which bits the miner has hashed.
+static struct rolled_bits note_rolled_bits(struct channel *channel, const struct submit *submit)
 {
     uint32_t rolled = submit->solution.version ^ submit->sent.job->work->version;
-    return submit->verdict == STRATUM_VERSION_INVALID && channel != nullptr &&
-           (rolled & ~channel->session->version_mask) == 0;
+    if (channel == nullptr || (rolled & ~rolling_allowed(channel->session)) != 0)
+        return (struct rolled_bits){};
+    const struct workbase *assigned = channel->assigned->work;
+    bool is_news = rolling_note_share(channel->session, rolled);
+    return (struct rolled_bits){.is_forbidden = submit->verdict == STRATUM_VERSION_INVALID,
+                                .must_leave = is_news && assigned != nullptr &&
+                                              (rolled & assigned->version_fixed) != 0};
 }
 
 // Returns false if this block has been reported a moment ago.
@@ -341,10 +361,14 @@ void submit_finish(struct stratum *stratum, struct channel *channel, struct subm
         share.verdict = STRATUM_UNAUTHORIZED;
     uint64_t sequence = 0;
     bool is_good = share.verdict == STRATUM_ACCEPTED;
-    bool is_forbidden = difficulty > 0 && has_forbidden_bits(channel, submit);
+    const struct rolled_bits rolled =
+        difficulty > 0 ? note_rolled_bits(channel, submit) : (struct rolled_bits){};
+    // The owner would move the feed's other miners, too. That is needless if this one leaves.
+    bool misfits =
+        rolled.is_forbidden && !rolled.must_leave && job->work->feed == channel->assigned;
     const struct stratum_feed_events *events = &job->work->feed->events;
     describe_share(channel, submit, hash, &share);
-    if (submit->is_block || (share.is_grain && is_good) || is_forbidden)
+    if (submit->is_block || (share.is_grain && is_good) || misfits)
         sequence = events->share_found(events->context, &share);
     bool is_kept = sequence != STRATUM_NOT_KEPT;
     struct stratum_checked_share checked = {
@@ -362,18 +386,21 @@ void submit_finish(struct stratum *stratum, struct channel *channel, struct subm
         accept_work(stratum, channel, &submit->sent, &checked, share.is_grain);
     enum screening_share seen =
         difficulty > 0 ? SCREENING_VALID : classify_miss(stratum, &submit->sent, hash);
-    if (channel != nullptr && is_good) {
+    if (channel == nullptr)
+        return;
+    if (is_good) {
         submit->answer.difficulty = difficulty;
         answer_accepted(channel, submit, is_kept ? sequence : 0);
-    } else if (channel != nullptr) {
+    } else {
         answer_rejected(channel, &submit->answer, share.verdict,
-                        is_forbidden ||
+                        rolled.is_forbidden ||
                             (seen == SCREENING_SPOILED && screening_excuses(channel, job)));
         if (share.verdict == STRATUM_BUSY)
             replace_full_job(channel, submit->sent.id);
     }
-    if (channel != nullptr)
-        screening_note_share(channel, &submit->sent, seen);
+    screening_note_share(channel, &submit->sent, seen);
+    if (rolled.must_leave && !channel->is_closed)
+        feed_move(channel, stratum->own); // The owner chooses a feed for its new need.
 }
 
 // Sets the verdict as far as it needs no hash, and keeps the share's print with its job.

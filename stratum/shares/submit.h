@@ -35,5 +35,7 @@ void submit_finish(struct stratum *stratum, struct channel *channel, struct subm
 // Answers a submit that cannot be a share.
 void submit_reject(struct channel *channel, const struct submit *submit,
                    enum stratum_verdict verdict);
+// The most frequent of the verdicts that can lead to a ban; STRATUM_ACCEPTED if there is none.
+enum stratum_verdict submit_main_offence(const struct share_counts *counts);
 
 #endif

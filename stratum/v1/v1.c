@@ -11,6 +11,7 @@
 #include "stratum/feeds/feeds.h"
 #include "stratum/jobs/jobs.h"
 #include "stratum/login/login.h"
+#include "stratum/shares/rolling.h"
 #include "stratum/shares/submit.h"
 #include "stratum/v1/v1.h"
 
@@ -93,18 +94,18 @@ static bool meets_target(const struct submit *submit, uint32_t version)
     return target_is_met(&hash, &target);
 }
 
-// The job of another pool can set a bit within the mask that the miner negotiated. Firmware that
+// The job of another pool can set a bit within the mask that the miner may roll. Firmware that
 // ignores the smaller mask may then clear that bit, which its submit does not show. Only the hash
 // tells such a share from an invalid one, for which the miner would be banned. Devices for slow
 // algorithms roll no version.
 static void detect_cleared_bits(const struct session *session, uint32_t bits, struct submit *submit)
 {
-    uint32_t version = submit->sent.job->work->version;
-    if ((version & session->version_mask) == 0 || session->engine->algorithm->is_slow)
+    uint32_t version = submit->sent.job->work->version, mask = rolling_allowed(session);
+    if ((version & mask) == 0 || session->engine->algorithm->is_slow)
         return;
     // Most firmware sends all bits of its mask; ESP-Miner sends those that differ from the job.
-    const uint32_t readings[] = {submit->solution.version,
-                                 (version & ~session->version_mask) | bits, version ^ bits};
+    const uint32_t readings[] = {submit->solution.version, (version & ~mask) | bits,
+                                 version ^ bits};
     for (size_t i = 0; i < sizeof(readings) / sizeof(readings[0]); i++) {
         if (meets_target(submit, readings[i])) {
             submit->solution.version = readings[i];
@@ -127,7 +128,7 @@ static bool parse_version(const struct channel *channel, const struct line *line
         return false;
     // Also use bits outside the mask. The hash shows whether the miner used them, and a block is
     // valid with them.
-    uint32_t rollable = channel->session->version_mask & ~work->version_fixed;
+    uint32_t rollable = rolling_allowed(channel->session) & ~work->version_fixed;
     submit->solution.version = (work->version & ~rollable) | *bits;
     return true;
 }
@@ -352,6 +353,7 @@ static void method_subscribe(struct session *session, const struct line *line)
         channel->is_early = session->engine->config.pool_version >= 2 && kind->wants_early;
         channel->rolls_seven = !channel->is_early && kind->extranonce2_size < EXTRANONCE2_SIZE;
         extranonce_begin(channel);
+        rolling_recall(session);
         if (kind->failover != MINER_FAILS_ON_ERROR && failover_is_likely(session))
             failover_await_login(session);
         if (line->params_count > 1 && resume_adopt(session, &line->params[1]))

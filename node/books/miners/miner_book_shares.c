@@ -145,7 +145,8 @@ static void worker_add(const struct miner_book *book, struct worker *worker,
     }
     // A share that the node was too busy to check does not count against the worker.
     if (checked->verdict != STRATUM_BUSY)
-        worker_pace_add(&worker->pace, &worker->tally.rate, is_good ? hashes : 0, now);
+        worker_pace_add(&worker->pace, &worker->tally.rate, checked->verdict, is_good ? hashes : 0,
+                        now);
     if (!is_good)
         return;
     worker->share_work = (float)hashes;

@@ -1,4 +1,6 @@
 #include "node/books/miners/worker_pace.h"
+#include <string.h>
+#include "stratum/shares/advice.h"
 
 // How long a stretch must be. A worker at its usual hashrate finds a Poisson number of shares with
 // the mean m. By Chernoff's bound it finds at most half of them with a probability below
@@ -37,8 +39,20 @@ static void check_hashrate(struct worker_pace *pace, double seconds, struct now 
     worker_pace_restart(pace, now);
 }
 
-void worker_pace_add(struct worker_pace *pace, const struct rate *rate, double hashes,
-                     struct now now)
+static void check_rejects(struct worker_pace *pace)
+{
+    double reasons[STRATUM_VERDICTS_COUNT];
+    for (size_t i = 0; i < STRATUM_VERDICTS_COUNT; i++)
+        reasons[i] = pace->reasons[i];
+    pace->reason = advice_main_reason(reasons);
+    pace->rejected_part = (float)pace->rejected / (float)(pace->accepted + pace->rejected);
+    pace->has_rejects = pace->rejected_part >= (float)WORKER_REJECTED_PART;
+    pace->accepted = pace->rejected = 0;
+    memset(pace->reasons, 0, sizeof(pace->reasons));
+}
+
+void worker_pace_add(struct worker_pace *pace, const struct rate *rate,
+                     enum stratum_verdict verdict, double hashes, struct now now)
 {
     bool is_accepted = hashes > 0;
     bool is_usual_known = now.mono.ms - rate->started.ms >= USUAL_MS_MIN;
@@ -49,15 +63,14 @@ void worker_pace_add(struct worker_pace *pace, const struct rate *rate, double h
         pace->accepted++;
     else
         pace->rejected++;
+    if (pace->reasons[verdict] < UINT8_MAX)
+        pace->reasons[verdict]++;
     if ((float)hashes > pace->share_hashes_max)
         pace->share_hashes_max = (float)hashes;
     int64_t passed_ms = now.mono.ms - pace->began.ms;
     double seconds = (double)passed_ms / 1000;
-    if (pace->accepted + pace->rejected >= VERDICTS_MIN) {
-        pace->rejected_part = (float)pace->rejected / (float)(pace->accepted + pace->rejected);
-        pace->has_rejects = pace->rejected_part >= (float)WORKER_REJECTED_PART;
-        pace->accepted = pace->rejected = 0;
-    }
+    if (pace->accepted + pace->rejected >= VERDICTS_MIN)
+        check_rejects(pace);
     if (pace->usual <= 0)
         worker_pace_restart(pace, now); // nothing to compare with yet
     else if (is_accepted && passed_ms >= STRETCH_MS_MIN &&

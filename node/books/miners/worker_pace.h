@@ -10,6 +10,7 @@
 #include <stdint.h>
 #include "node/books/miners/worker_trend.h"
 #include "stratum/difficulty/rate.h"
+#include "stratum/stratum.h"
 
 // A worker without accepted shares for this long is away. Before that it may be reconnecting.
 #define WORKER_AWAY_MS (INT64_C(10) * 60 * 1000)
@@ -27,15 +28,17 @@ struct worker_pace {
     // The current stretch
     struct mono_time began;
     double hashes;
-    float share_hashes_max;      // the largest share, which limits the precision
-    uint16_t accepted, rejected; // since rejects were last checked
+    float share_hashes_max;                  // the largest share, which limits the precision
+    uint16_t accepted, rejected;             // since rejects were last checked
+    uint8_t reasons[STRATUM_VERDICTS_COUNT]; // the same shares by verdict, up to UINT8_MAX
     // Results
-    bool is_checked;     // hashrate and is_low are known
-    bool is_low;         // below WORKER_LOW_PART of usual
-    bool has_rejects;    // at least WORKER_REJECTED_PART
-    float hashrate;      // hashes per second
-    float usual;         // the reference hashrate; frozen while the worker is low
-    float rejected_part; // of all shares
+    bool is_checked;             // hashrate and is_low are known
+    bool is_low;                 // below WORKER_LOW_PART of usual
+    bool has_rejects;            // at least WORKER_REJECTED_PART
+    enum stratum_verdict reason; // the most frequent one in rejected_part
+    float hashrate;              // hashes per second
+    float usual;                 // the reference hashrate; frozen while the worker is low
+    float rejected_part;         // of all shares
     struct mono_time low_since;
     struct worker_trend trend; // finds smaller losses; paused while the worker is low
 };
@@ -43,7 +46,7 @@ struct worker_pace {
 // Begins a new stretch: after a connection or a silence, time without work does not count.
 void worker_pace_restart(struct worker_pace *pace, struct now now);
 // A share got its verdict. rate: the worker's averages. hashes: its work; 0 if it was rejected.
-void worker_pace_add(struct worker_pace *pace, const struct rate *rate, double hashes,
-                     struct now now);
+void worker_pace_add(struct worker_pace *pace, const struct rate *rate,
+                     enum stratum_verdict verdict, double hashes, struct now now);
 
 #endif

@@ -24,6 +24,7 @@ static struct notify_fact fact_of(const struct detector_workers *detector,
                                .is_after_outage = watched->is_after_outage,
                                .is_sent_away = trouble->finding.is_sent_away,
                                .cause = shares_cause ? detector->cause.text : watched->ban,
+                               .advice = trouble->finding.advice,
                                .value = trouble->finding.value,
                                .usual = trouble->finding.usual};
     memcpy(fact.name, watched->name, strlen(watched->name) + 1);

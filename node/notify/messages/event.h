@@ -29,6 +29,7 @@ struct notify_fact {
     const char *solo_text; // why the node mined solo at a find; static, may be nullptr
     const char *loss;      // a constant sentence on why a block pays nothing
     const char *cause;     // sentences on why the worker has stopped; the detector keeps them
+    const char *advice;    // constant sentences on the worker's rejected shares
     char coin[12];
     struct script aux_script; // recipient of a payment on the auxiliary chain
     bool is_repeated;         // that payment was listed for another miner; totals leave it out

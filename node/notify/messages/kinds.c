@@ -10,6 +10,7 @@
 #include "node/base/memory.h"
 #include "node/coin/chain_names.h"
 #include "node/view/problems/kinds.h"
+#include "stratum/shares/advice.h"
 
 // A worker whose power costs more than it earns is profitable again from this margin on.
 #define PROFIT_FACTOR 1.1
@@ -180,6 +181,7 @@ static void examine_rejects(const struct examined_worker *worker, struct worker_
     trouble->is_present = is_mining && pace->has_rejects;
     trouble->is_over = is_mining && !pace->has_rejects;
     trouble->value = pace->rejected_part;
+    trouble->advice = advice_for_reason(pace->reason);
 }
 
 static void part_rejected(const struct notify_fact *fact, char out[UNITS_TEXT_SIZE])
@@ -198,7 +200,11 @@ static void write_rejects(const struct draft *draft)
         draft_title(draft, "Many rejected shares from %zu workers", draft->total);
         draft_names(draft, part_rejected);
     }
-    draft_text(draft, "Up to 2 %% is normal. Check network and overclocking.");
+    const char *advice = draft->facts[0]->advice;
+    for (size_t i = 1; i < draft->count; i++)
+        advice = draft->facts[i]->advice == advice ? advice : nullptr;
+    draft_text(draft, "Up to 2 %% is normal. %s",
+               advice != nullptr ? advice : "The page of each worker has its reasons.");
 }
 
 // A machine that was paused for its cost reports nothing, so its last known energy use decides when

@@ -39,6 +39,7 @@ struct worker_trouble {
     bool is_sent_away;      // for the text
     struct wall_time since; // when it began, if that is earlier than its discovery; else 0
     double value, usual;    // for the text (notify_fact)
+    const char *advice;     // the same
 };
 
 struct notify_kind {

@@ -5,6 +5,7 @@
 #include "node/base/memory.h"
 #include "node/coin/address.h"
 #include "node/coin/pow/target.h"
+#include "testnet/miner/v1.h"
 #include "tests/world/actors/rig_state.h"
 #include "tests/world/scale.h"
 
@@ -107,12 +108,24 @@ static bool has_v1_habits(const struct rig *rig)
     return rig->model.switching.failover != FAILOVER_NONE && !rig->settings.pools.list[0].is_v2;
 }
 
+static void answer_configure(struct rig *rig)
+{
+    const char *line = world_text(rig->world,
+                                  "{\"id\":%d,\"result\":{\"version-rolling\":true,"
+                                  "\"version-rolling.mask\":\"%08x\"},\"error\":null}\n",
+                                  V1_REQUEST_CONFIGURE, (unsigned)rig->settings.version_mask);
+    buffer_reset(miner_client_output(rig->client));
+    assert_true(miner_client_receive(rig->client, line, strlen(line), rig_now_us(rig)));
+}
+
 static void on_connected(void *context, struct net_connection *)
 {
     struct rig *rig = context;
     rig->first_extranonce = (struct extranonce){};
     miner_client_begin(rig->client, &rig->settings.pools.list[0], net_loop_now(rig->loop).wall,
                        rig_now_us(rig));
+    if (rig->loses_configure)
+        answer_configure(rig);
     if (has_v1_habits(rig))
         v1_habits_begin(&rig->habits, net_loop_now(rig->loop).mono);
     if (rig->pools != nullptr)
@@ -400,6 +413,7 @@ struct rig *rig_new(struct shoal *node, const struct rig_options *options)
     struct rig *rig = memory_new(1, sizeof *rig);
     rig->world = world;
     rig->port = options->port != 0 ? options->port : SHOAL_STRATUM_PORT;
+    rig->loses_configure = options->loses_configure;
     rig->has_cheap_pow = options->has_cheap_pow;
     rig->node = node;
     rig->server = options->server;

@@ -46,6 +46,7 @@ struct rig_options {
     uint32_t version_mask;     // bits that it rolls; 0: 1fffe000
     bool has_fixed_version;    // it rolls no version bits
     bool ignores_version_mask; // it ignores mining.set_version_mask, as much firmware does
+    bool loses_configure;      // a rental service answers its mining.configure, and drops it
     bool keeps_extranonce;     // sends no mining.extranonce.subscribe
     uint16_t extranonce_min;   // bytes that an extended channel asks for; 0: two
     // It finds shares of any difficulty by cheap_pow.h, each with a hash above half its target.

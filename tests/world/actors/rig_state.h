@@ -18,7 +18,7 @@ struct rig {
     struct client_config config;
     struct miner_client *client;
     struct scanner *scanner;
-    bool has_cheap_pow;
+    bool has_cheap_pow, loses_configure;
     struct net_connection *connection; // nullptr: none
     const char *error;
     struct device_model model;

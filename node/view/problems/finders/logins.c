@@ -59,12 +59,6 @@ PROBLEM_ROW(login_refused, "A miner cannot log in", "No login has been refused l
             .find = find_refused_logins, .cost = COST_DIRECT, .action = SHOW_WORKERS,
             .health = HEALTH_OMITS);
 
-static void advise_checks(struct problem_search *search, bool lacks_rolling, const char *parts)
-{
-    write_format(&search->advice, "%s its %s.",
-                 lacks_rolling ? STRATUM_ROLLING_ADVICE ". Otherwise check" : "Check", parts);
-}
-
 // Between two bans, a faulty miner may stay at its backup pool for a while.
 static enum finding find_ban(struct problem_search *search)
 {
@@ -74,8 +68,7 @@ static enum finding find_ban(struct problem_search *search)
     bool is_nearby = miners.nearby.banned > 0;
     const struct stratum_rebuffs *named = is_nearby ? &miners.nearby : &miners.all;
     write_format(&search->text, "A miner is banned. %s", named->ban_text);
-    advise_checks(search, named->banned_lacks_rolling, "firmware and overclocking");
-    write_text(&search->advice, " A ban lasts ten minutes.");
+    write_format(&search->advice, "%s A ban lasts ten minutes.", named->ban_advice);
     return add_miners(search, miners.all.banned, is_nearby ? miners.nearby.banned_worker : nullptr,
                       1 + miners.nearby.recent_bans); // all strangers count as one
 }
@@ -90,8 +83,7 @@ static enum finding find_invalid_shares(struct problem_search *search)
         return absent_after(search, VIEW_REFUSAL_LASTS_MS,
                             miners.has_invalid_again || miners.all.recent_bans > 0);
     write_text(&search->text, "A miner sends only invalid shares, and earns nothing.");
-    advise_checks(search, miners.all.invalid_lacks_rolling,
-                  "mining algorithm, firmware and overclocking");
+    write_text(&search->advice, miners.all.invalid_advice);
     return add_miners(search, miners.all.invalid, miners.nearby.invalid_worker, 0);
 }
 

@@ -1,6 +1,7 @@
 // The problems that the node has measured (node/books/efficiency.h).
 #include "node/view/problems/search.h"
 #include "node/view/work/daemons.h"
+#include "stratum/shares/advice.h"
 
 #define HOUR_MS        3600000
 #define STILL_LOST_MIN 0.05   // of the last hour
@@ -11,7 +12,7 @@ static const struct {
 } causes[WASTE_CAUSES_COUNT] = {
     [WASTE_REJECTED] = {"was rejected by this node",
                         "The Workers page (\"shoal workers\") shows which miners have rejected "
-                        "shares. Check their overclocking, firmware and network connection."},
+                        "shares."},
     [WASTE_UPSTREAM] = {"was rejected or not answered by a fall-back pool",
                         "The log has the pool's reasons. Check the internet connection, or choose "
                         "another pool."},
@@ -112,6 +113,9 @@ static enum finding find_waste(struct problem_search *search)
                  problem_coin_title(search, coin), causes[cause].fate,
                  goes_on ? "" : " Little was wasted in the last hour.");
     write_text(&search->advice, causes[cause].advice);
+    if (cause == WASTE_REJECTED)
+        write_format(&search->advice, " %s",
+                     advice_for_reason(advice_main_reason(search->mining->waste.rejected)));
     // As a loss, this problem leads the message that it shares with PROBLEM_DAEMON_LATE.
     if (cause == WASTE_LATE && plan_has_late_blocks(&work->facts.coins[coin]))
         write_format(&search->advice, " %s", loan_advice(search, coin));

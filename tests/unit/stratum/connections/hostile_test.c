@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "stratum/shares/advice.h"
 #include "tests/support/unit.h"
 #include "tests/unit/stratum/rig.h"
 
@@ -295,7 +296,7 @@ UNIT_TEST(flood_of_invalid_shares_is_a_ban)
     }
     rig_assert_closed(rig, miner.session, STRATUM_CLOSE_INVALID_SHARES);
     assert_int_equal(sent, 100);
-    assert_non_null(strstr(rig_take(rig, miner.session), STRATUM_ROLLING_ADVICE));
+    assert_non_null(strstr(rig_take(rig, miner.session), ADVICE_ROLLING));
     uint64_t session;
     assert_int_equal(rig_try_connect(rig, "192.0.2.7", &session), STRATUM_REFUSED_BANNED);
     assert_int_equal(rig_try_connect(rig, "192.0.2.8", &session), STRATUM_CONNECTED);

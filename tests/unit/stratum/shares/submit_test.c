@@ -287,18 +287,44 @@ static struct rig_solution mine_with_bits(struct rig_miner *miner, uint32_t bits
     return solution;
 }
 
+UNIT_TEST(miner_may_roll_the_mask_of_the_node_without_negotiating_it)
+{
+    struct rig *rig = rig_calm();
+    struct rig_miner miner = rig_miner_open(rig, "test/1");
+    struct rig_solution solution = mine_with_bits(&miner, 0, 0x1fffe000, miner.difficulty);
+    rig_miner_expect(&miner, &solution, "null");
+    solution = mine_with_bits(&miner, 0x1000, 0x1fffffe0, miner.difficulty);
+    rig_miner_expect(&miner, &solution, RIG_BAD_VERSION);
+    solution = mine_with_bits(&miner, 0x2000, 0x1fffe000, miner.difficulty);
+    rig_miner_expect(&miner, &solution, "null");
+    rig_pass_on(rig, nullptr);
+    assert_int_equal(rig_view(rig, miner.session).needs.version_mask, 0x1fffe000);
+    rig_work(rig, 0x22, true);
+    assert_null(strstr(rig_miner_read(&miner), "version_mask"));
+    rig_free(rig);
+}
+
+UNIT_TEST(only_a_valid_hash_shows_that_a_miner_rolls)
+{
+    struct rig *rig = rig_calm();
+    struct rig_miner miner = rig_miner_open(rig, "test/1");
+    struct rig_solution solution = mine_with_bits(&miner, 0, 0x1fffe000, miner.difficulty);
+    rig_miner_expect(&miner, &solution, "null");
+    solution.version_bits = 0x2000;
+    rig_miner_expect(&miner, &solution, RIG_LOW);
+    assert_int_equal(rig_view(rig, miner.session).needs.version_mask, 0);
+    rig_free(rig);
+}
+
 UNIT_TEST(version_bits_outside_the_negotiated_mask_are_20)
 {
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
-    struct rig_solution solution = mine_with_bits(&miner, 0x2000, 0x1fffe000, miner.difficulty);
-    rig_miner_expect(&miner, &solution, RIG_BAD_VERSION);
     rig_send(rig, miner.session,
              "{\"id\":1,\"method\":\"mining.configure\",\"params\":[[\"version-rolling\"],"
              "{\"version-rolling.mask\":\"0000e000\"}]}");
     rig_take(rig, miner.session);
-    solution.nonce = 0;
-    solution = mine_with_bits(&miner, 0x2000, 0xe000, miner.difficulty);
+    struct rig_solution solution = mine_with_bits(&miner, 0x2000, 0xe000, miner.difficulty);
     rig_miner_expect(&miner, &solution, "null");
     solution = mine_with_bits(&miner, 0x10000, 0xe000, miner.difficulty);
     rig_miner_expect(&miner, &solution, RIG_BAD_VERSION);

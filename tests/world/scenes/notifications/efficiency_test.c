@@ -1,5 +1,6 @@
 // The node counts wasted work, and strangers cannot add to it.
 #include <math.h>
+#include "stratum/shares/advice.h"
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/client.h"
 #include "tests/world/command.h"
@@ -160,6 +161,8 @@ WORLD_TEST_V1(rejects_are_one_alert_for_both_coins_that_outlasts_a_crash, OWN_PR
     assert_string_equal(homes_alert(&homes, "work_wasted"), "loss");
     assert_string_equal(homes_alert(&homes, "aux_work_wasted"), "");
     assert_int_equal(homes_told(&homes, "work_wasted"), 1);
+    assert_contains(text_at(shoal_ask(homes.own.node, "status"), "alerts.0.advice"),
+                    advice_for_reason(STRATUM_DUPLICATE));
     assert_int_equal(shoal_try(homes.own.node, "status --check").status, 0);
     assert_int_not_equal(shoal_try(homes.own.node, "status --check --strict").status, 0);
 }

@@ -1,6 +1,6 @@
 // The bans that a node sets by itself, and what the owner of a faulty device learns of them.
 #include <string.h>
-#include "stratum/stratum.h"
+#include "stratum/shares/advice.h"
 #include "tests/world/actors/scene.h"
 #include "tests/world/command.h"
 #include "tests/world/scenes/notifications/lasting.h"
@@ -50,6 +50,16 @@ static void provoke_ban(struct rig *rig, enum rig_share_kind kind)
     assert_false(rig_is_connected(rig));
 }
 
+// Unlike those of provoke_ban, these shares are no duplicates.
+static void miss_until_banned(struct rig *rig)
+{
+    for (int i = 0; i < COPIES && rig_is_connected(rig); i++) {
+        struct rig_share share = rig_find(rig, SHARE_TOO_EASY);
+        rig_send(rig, &share);
+    }
+    assert_false(rig_is_connected(rig));
+}
+
 static struct json_value status_of(const struct home *home)
 {
     world_advance(home->scene.world, 2 * SECOND);
@@ -69,6 +79,8 @@ WORLD_TEST(home_device_that_repeats_each_share_mines_on_and_its_owner_is_told)
     }
     struct json_value told = inbox_messages(home.hook, "worker_rejects");
     assert_string_equal(text_at(told, "0.body.workers.0"), "echo");
+    if (rig_protocol_of_run() != RIG_V2_STANDARD) // see provoke_ban
+        assert_contains(text_at(told, "0.body.text"), advice_for_reason(STRATUM_DUPLICATE));
     assert_int_equal(inbox_count(home.hook, BANNED), 0);
     assert_float_equal(number_at(status_of(&home), "efficiency.useful_part"), 1, 1e-6);
 }
@@ -104,14 +116,43 @@ WORLD_TEST_V1(invalid_shares_of_a_proxy_without_version_rolling_are_explained, "
         rig_send(proxy, &share);
     }
     assert_string_equal(text_at(status_of(&home), "alerts.0.code"), "invalid_shares");
-    assert_contains(text_at(status_of(&home), "alerts.0.advice"), STRATUM_ROLLING_ADVICE);
+    assert_contains(text_at(status_of(&home), "alerts.0.advice"), ADVICE_ROLLING);
 
     assert_true(rig_is_connected(proxy) || rig_connect(proxy));
     world_until(world, rig_has_job(proxy), SECOND);
-    provoke_ban(proxy, SHARE_TOO_EASY);
+    miss_until_banned(proxy);
     assert_true(shoal_upgrade(home.scene.node));
     assert_string_equal(text_at(status_of(&home), "alerts.0.code"), "miner_banned");
-    assert_contains(text_at(status_of(&home), "alerts.0.advice"), STRATUM_ROLLING_ADVICE);
+    assert_contains(text_at(status_of(&home), "alerts.0.advice"), ADVICE_ROLLING);
+}
+
+// Its bits are those of BIP 323, which the default mask lacks. The first and the last share have
+// another fault.
+WORLD_TEST_V1(advice_follows_the_most_frequent_reason, "V2 has a wider mask")
+{
+    struct home home = begin(world, "attic");
+    const char *advice = advice_for_reason(STRATUM_VERSION_INVALID);
+    struct rig *rented = rig_new(home.scene.node, &(struct rig_options){.name = "ben.rented",
+                                                                        .host = "attic",
+                                                                        .agent = "unheard/1",
+                                                                        .version_mask = 0x1fe0,
+                                                                        .loses_configure = true});
+    for (int i = 0; i < 15; i++) {
+        assert_true(rig_is_connected(rented) || rig_connect(rented));
+        world_advance(world, 10 * SECOND);
+        struct rig_share share = rig_find(rented, SHARE_PLAIN);
+        if (i % 7 == 0)
+            share.task.time = 1;
+        rig_send(rented, &share);
+    }
+    assert_string_equal(text_at(status_of(&home), "alerts.0.code"), "invalid_shares");
+    assert_string_equal(text_at(status_of(&home), "alerts.0.advice"), advice);
+
+    miss_until_banned(home.device);
+    assert_true(shoal_upgrade(home.scene.node));
+    assert_string_equal(text_at(status_of(&home), "alerts.0.code"), "miner_banned");
+    assert_contains(text_at(status_of(&home), "alerts.0.advice"),
+                    advice_for_reason(STRATUM_LOW_DIFFICULTY));
 }
 
 WORLD_TEST(ban_of_a_home_device_is_told_with_its_reason_and_the_worker)
@@ -122,7 +163,7 @@ WORLD_TEST(ban_of_a_home_device_is_told_with_its_reason_and_the_worker)
     struct json_value status = status_of(&home);
     assert_string_equal(text_at(status, "verdict.code"), "miner_banned");
     assert_string_equal(text_at(status, "verdict.severity"), "loss");
-    assert_null(strstr(text_at(status, "alerts.0.advice"), STRATUM_ROLLING_ADVICE));
+    assert_null(strstr(text_at(status, "alerts.0.advice"), ADVICE_ROLLING));
     const char *texts[] = {shoal_run(home.scene.node, "status"), nullptr};
     world_until(world, inbox_count(home.hook, BANNED) == 1, 2 * MINUTE);
     texts[1] = text_at(inbox_messages(home.hook, BANNED), "0.body.text");

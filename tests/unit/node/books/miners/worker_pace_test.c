@@ -46,7 +46,7 @@ static bool mine(struct worker *worker, int64_t duration_ms, double part)
         worker->next_ms += wait_ms;
         worker->now.mono.ms = (int64_t)worker->next_ms;
         rate_add(&worker->rate, HASHES, worker->now.mono);
-        worker_pace_add(&worker->pace, &worker->rate, HASHES, worker->now);
+        worker_pace_add(&worker->pace, &worker->rate, STRATUM_ACCEPTED, HASHES, worker->now);
         was_low = was_low || worker->pace.is_low;
     }
     worker->next_ms = end_ms;
@@ -117,16 +117,23 @@ UNIT_TEST(luck_does_not_make_a_worker_low)
     assert_true(poisson_tail(200, 200 * WORKER_LOW_PART * 1.1) * stretches < 1e-3);
 }
 
+static void judge(struct worker *worker, enum stratum_verdict verdict)
+{
+    worker_pace_add(&worker->pace, &worker->rate, verdict, verdict == STRATUM_ACCEPTED ? HASHES : 0,
+                    worker->now);
+}
+
 UNIT_TEST(tenth_of_rejected_shares_is_many)
 {
     struct worker worker;
     begin(&worker, 1);
     for (int i = 0; i < 3000; i++)
-        worker_pace_add(&worker.pace, &worker.rate, i % 50 == 0 ? 0 : HASHES, worker.now);
+        judge(&worker, i % 50 == 0 ? STRATUM_STALE : STRATUM_ACCEPTED);
     assert_false(worker.pace.has_rejects);
     for (int i = 0; i < 300; i++)
-        worker_pace_add(&worker.pace, &worker.rate, i % 8 == 0 ? 0 : HASHES, worker.now);
+        judge(&worker, i % 8 == 0 ? STRATUM_DUPLICATE : STRATUM_ACCEPTED);
     assert_true(worker.pace.has_rejects);
     assert_true(fabs(worker.pace.rejected_part - 0.125) < 0.01);
+    assert_int_equal(worker.pace.reason, STRATUM_DUPLICATE); // although more were stale in all
     assert_false(worker.pace.is_low);
 }

@@ -51,6 +51,18 @@ UNIT_TEST(one_worker_is_named_in_the_title)
     assert_non_null(strstr(message.title, "The miner of bc1qqyqq...ugekmn is back"));
 }
 
+UNIT_TEST(advice_on_rejected_shares_is_given_if_it_fits_all_workers)
+{
+    struct notify_message message;
+    struct notify_fact facts[] = {worker_fact("rig1", 1), worker_fact("rig2", 1)};
+    facts[0].advice = facts[1].advice = "First advice.";
+    assert_true(make("worker_rejects", facts, 2, nullptr, &message));
+    assert_non_null(strstr(message.text, "First advice."));
+    facts[1].advice = "Second advice.";
+    assert_true(make("worker_rejects", facts, 2, nullptr, &message));
+    assert_null(strstr(message.text, " advice."));
+}
+
 UNIT_TEST(solo_block_belongs_to_its_miner_alone)
 {
     struct notify_message message;
