@@ -12,6 +12,7 @@
 #include "stratum/feeds/feeds.h"
 #include "stratum/shares/advice.h"
 #include "stratum/shares/rolling.h"
+#include "stratum/v2/session.h"
 
 #define V2_COINBASE_MAX 65000  // its messages have 16-bit lengths
 #define REPEAT_MS       600000 // before the same refusal is logged again
@@ -59,11 +60,17 @@ static bool is_trusted(const struct channel *channel)
     return false;
 }
 
+static bool has_large_messages(const struct session *session)
+{
+    return session->kind->message_max_later > 0 && session->v2->requires_rolling;
+}
+
 // The largest coinbase with which a job fits into a message of the firmware.
 static uint32_t message_room(const struct channel *channel, const struct workbase *work)
 {
-    uint32_t sent =
-        miner_kind_message_room(channel->session->kind, work != nullptr ? work->branch.count : 0);
+    const struct session *session = channel->session;
+    uint32_t sent = miner_kind_message_room(session->kind, has_large_messages(session),
+                                            work != nullptr ? work->branch.count : 0);
     return sent + channel->extranonce.fixed + channel->extranonce.rolled;
 }
 
@@ -141,6 +148,8 @@ static const char *find_remedy(const struct channel *channel, size_t size)
         return "Use other firmware, or a pool with fewer outputs";
     if (!session->kind->is_extended_only)
         return "Choose a standard channel in its settings";
+    if (session->kind->message_max_later > 0 && !has_large_messages(session))
+        return "Update its firmware";
     if (size <= miner_kind_coinbase_max(other, channel->is_early))
         return "Use Stratum V1";
     return "Use a pool with fewer outputs";

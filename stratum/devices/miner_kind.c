@@ -22,14 +22,14 @@
 #define OLD_ANTMINER    LATE, ANTMINER, .devices = "stock Antminer S11 to S19, T15 to T19"
 // `size` is SV2_MAX_FRAME_SIZE of the firmware.
 #define V2_DEVICE(size) .is_v2 = true, .message_max = (size), DROPS_LONG_JOBS, ESP_MINER
+// The later size is SV2_MAX_RECV_SIZE, from 1.0.37.4 and 1.1.1 on.
+#define NERDQAXE_V2 V2_DEVICE(2048), .message_max_later = 16384, EXTENDED_ONLY
 
 #define AFTER_EXTRANONCE 16 // bytes of a coinbase from a late extranonce on
 // Merkle branches of a full block. A job is measured with at least as many, so that a device is not
 // admitted for the empty job of each block and refused for the next one.
 #define BRANCHES_LEAST 12
 // Bytes of a job beside its coinbase and branches, and those of each branch.
-#define V1_JOB_SIZE    192
-#define V1_BRANCH_SIZE 67
 #define V2_JOB_SIZE    23
 #define V2_BRANCH_SIZE 32
 
@@ -100,26 +100,27 @@ static const struct miner_kind kinds[] = {
      .devices = "Bitaxe from 2.15"},
     {"bitaxe",             MINER_PREFIX,   "bitaxe",        READ(0),         READ(2),     7,
      1e12, EARLY, ASIC, V2_DEVICE(8192), .before_max = 1024, .devices = "Bitaxe from 2.15"},
-    // NerdQAxe firmware up to version 1.1. Its boards include Q1370 and Q1373. A ticket mask is the
-    // board's m_asicMinDifficulty; that of the NerdOCTAXE is the one of its Gamma model.
+    // NerdQAxe firmware. Its boards include Q1370 and Q1373. A ticket mask is the board's
+    // m_asicMinDifficulty; that of the NerdOCTAXE is the one of its Gamma model.
     {"NerdAxe family",     MINER_PREFIX,   "NerdEKO",       READ(0),         READ(3),     7,
-     15e12, EARLY, ASIC, V2_DEVICE(2048), EXTENDED_ONLY, .ticket_mask = 2048, .devices = "NerdEKO"},
+     15e12, EARLY, ASIC, NERDQAXE_V2, .ticket_mask = 2048, .devices = "NerdEKO"},
     {"NerdAxe family",     MINER_PREFIX,   "NerdOCTAXE",    READ(0),         READ(3),     7,
-     10e12, EARLY, ASIC, V2_DEVICE(2048), EXTENDED_ONLY, .ticket_mask = 1024,
-     .devices = "NerdOCTAXE"},
+     10e12, EARLY, ASIC, NERDQAXE_V2, .ticket_mask = 1024, .devices = "NerdOCTAXE"},
     {"NerdAxe family",     MINER_PREFIX,   "NerdHaxe",      READ(0),         READ(3),     7,
-     7e12, EARLY, ASIC, V2_DEVICE(2048), EXTENDED_ONLY, .ticket_mask = 1024, .devices = "NerdHaxe"},
+     7e12, EARLY, ASIC, NERDQAXE_V2, .ticket_mask = 1024, .devices = "NerdHaxe"},
     {"NerdAxe family",     MINER_PREFIX,   "NerdQX",        READ(0),         READ(3),     7,
-     6e12, EARLY, ASIC, V2_DEVICE(2048), EXTENDED_ONLY, .ticket_mask = 1024, .devices = "NerdQX"},
+     6e12, EARLY, ASIC, NERDQAXE_V2, .ticket_mask = 1024, .devices = "NerdQX"},
+    {"NerdAxe family",     MINER_PREFIX,   "Q1373",         READ(0),         READ(3),     7,
+     2e12, EARLY, ASIC, NERDQAXE_V2, .ticket_mask = 1024, .devices = "Q1373"},
     {"NerdAxe family",     MINER_PREFIX,   "Nerd",          READ(0),         READ(3),     7,
-     2e12, EARLY, ASIC, V2_DEVICE(2048), EXTENDED_ONLY},
+     2e12, EARLY, ASIC, NERDQAXE_V2},
     {"NerdAxe family",     MINER_PREFIX,   "Q137",          READ(0),         READ(3),     7,
-     2e12, EARLY, ASIC, V2_DEVICE(2048), EXTENDED_ONLY},
-    // MAX_COINBASE_PREFIX_LEN and STRATUM_V1_MAX_JSON_LINE_SIZE. ESP-Miner counts its extranonce2
-    // from 0 for each job, up to 50 times a second.
+     2e12, EARLY, ASIC, NERDQAXE_V2},
+    // MAX_COINBASE_PREFIX_LEN. The part after the extranonce may have a megabyte. ESP-Miner counts
+    // its extranonce2 from 0 for each job, up to 50 times a second.
     {"bitaxe (from 2.16)", MINER_SINCE,    "bitaxe/v2.16",  READ(0),         READ(2),     7,
-     1e12, EARLY, ASIC, .before_max = 1024, .message_max = 16384, DROPS_LONG_JOBS,
-     ESP_MINER, .devices = "Bitaxe from 2.16"},
+     1e12, EARLY, ASIC, .before_max = 1024, DROPS_LONG_JOBS, ESP_MINER,
+     .devices = "Bitaxe from 2.16"},
     {"bitaxe",             MINER_PREFIX,   "bitaxe",        PRESUMED(6500),  READ(2),     7,
      1e12, EARLY, ASIC, ESP_MINER, .devices = "Bitaxe up to 2.15"},
     {"NerdMiner",          MINER_PREFIX,   "NerdMiner",     READ(255),       READ(2),     8,
@@ -148,10 +149,12 @@ static const struct miner_kind kinds[] = {
      7e12, EARLY, ASIC, NERDQAXE, .ticket_mask = 1024, .devices = "NerdHaxe"},
     {"NerdAxe family",     MINER_PREFIX,   "NerdQX",        PRESUMED(2250),  READ(3),     7,
      6e12, EARLY, ASIC, NERDQAXE, .ticket_mask = 1024, .devices = "NerdQX"},
+    {"NerdAxe family",     MINER_PREFIX,   "Q1373",         PRESUMED(2250),  READ(3),     7,
+     2e12, EARLY, ASIC, NERDQAXE, .ticket_mask = 1024, .devices = "Q1373"},
     {"NerdAxe family",     MINER_PREFIX,   "Nerd",          PRESUMED(2250),  READ(3),     7,
      2e12, EARLY, ASIC, NERDQAXE, .devices = "NerdAxe, NerdQAxe"},
     {"NerdAxe family",     MINER_PREFIX,   "Q137",          PRESUMED(2250),  READ(3),     7,
-     2e12, EARLY, ASIC, NERDQAXE, .devices = "Q1370, Q1373"},
+     2e12, EARLY, ASIC, NERDQAXE, .devices = "Q1370"},
     // ESP-Miner under other names.
     {"ESP-Miner",          MINER_PREFIX,   "ESP-Miner",     PRESUMED(6500),  READ(2),     7,
      1e12, EARLY, ASIC, ESP_MINER},
@@ -243,11 +246,11 @@ uint32_t miner_kind_coinbase_max(const struct miner_kind *kind, bool is_early)
                                              : kind->before_max + AFTER_EXTRANONCE;
 }
 
-uint32_t miner_kind_message_room(const struct miner_kind *kind, size_t branches)
+uint32_t miner_kind_message_room(const struct miner_kind *kind, bool is_later, size_t branches)
 {
+    uint32_t most = is_later ? kind->message_max_later : kind->message_max;
     uint32_t count = branches > BRANCHES_LEAST ? (uint32_t)branches : BRANCHES_LEAST;
-    return kind->is_v2 ? kind->message_max - V2_JOB_SIZE - count * V2_BRANCH_SIZE
-                       : (kind->message_max - V1_JOB_SIZE - count * V1_BRANCH_SIZE) / 2; // in hex
+    return most - V2_JOB_SIZE - count * V2_BRANCH_SIZE;
 }
 
 bool miner_kind_is_overridden(const char *entry, const char *user_agent)

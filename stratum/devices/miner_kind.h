@@ -56,9 +56,12 @@ struct miner_kind {
     double hashrate_typical; // SHA-256d hashes per second; 0: can be anything
     bool wants_early;        // prefers the extranonce in the scriptSig, if the pool allows it
     uint32_t before_max;     // bytes before the extranonce; 0: no limit of its own
-    // Bytes of a whole job, with its merkle branches: a line of Stratum V1, or the payload of a
-    // message of V2. 0: no limit of its own.
+    // Bytes of the payload of a job in Stratum V2, with its merkle branches. 0: no limit of its
+    // own.
     uint32_t message_max;
+    // It replaces message_max for later versions of the firmware. They report no version, but set
+    // REQUIRES_VERSION_ROLLING in SetupConnection. 0: there are none.
+    uint32_t message_max_later;
     bool drops_long_jobs; // it ignores a job that is too long, instead of sending invalid shares
     enum miner_failover failover;
     bool may_be_proxy; // it may divide its extranonce2 among many devices
@@ -99,7 +102,8 @@ const struct miner_kind *miner_kind_find_extended(const char *user_agent, uint16
 // known limit. `message_max` is not considered.
 uint32_t miner_kind_coinbase_max(const struct miner_kind *kind, bool is_early);
 // Bytes of a coinbase, without its extranonce, that fit `message_max` beside these merkle branches.
-uint32_t miner_kind_message_room(const struct miner_kind *kind, size_t branches);
+// With `is_later`, the limit is `message_max_later`.
+uint32_t miner_kind_message_room(const struct miner_kind *kind, bool is_later, size_t branches);
 // True if this entry of stratum-device-override applies to the user agent.
 bool miner_kind_is_overridden(const char *entry, const char *user_agent);
 // True if the pattern matches this user agent.

@@ -10,6 +10,7 @@
 #define PROTOCOL_MINING   0
 #define WORK_SELECTION    2          // flag of SetupConnection: the client makes its own jobs
 #define STANDARD_JOBS     1          // flag: see wants_standard_jobs in session.h
+#define VERSION_ROLLING   4          // flag: see requires_rolling in session.h
 #define VERSION_MASK      0x1fffffe0 // BIP 323
 #define JUNK_MESSAGES_MAX 3
 #define DEVICE_PART_MAX   40
@@ -105,6 +106,7 @@ static void set_up(struct session *session, const struct v2_message *message)
     } else {
         session->v2->is_set_up = true;
         session->v2->wants_standard_jobs = (setup->flags & STANDARD_JOBS) != 0;
+        session->v2->requires_rolling = (setup->flags & VERSION_ROLLING) != 0;
         session->has_line = true;
         session->is_subscribed = true;
         session->authorize_by = MONO_NEVER;

@@ -24,6 +24,7 @@ struct v2_session {
     uint32_t next_number; // number for the next channel or group
     bool is_set_up;
     bool wants_standard_jobs; // its devices cannot read extended jobs
+    bool requires_rolling;    // it has set REQUIRES_VERSION_ROLLING, which can reveal its firmware
 };
 
 // Begins encryption after the handshake.

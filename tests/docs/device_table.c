@@ -14,7 +14,8 @@ static void print_need(double value, enum miner_basis basis)
 
 static void print_kind(const struct miner_kind *kind)
 {
-    uint32_t most = kind->message_max > 0 ? miner_kind_message_room(kind, 0)
+    bool is_later = kind->message_max_later > 0; // the page names the earlier limit below the table
+    uint32_t most = kind->message_max > 0 ? miner_kind_message_room(kind, is_later, 0)
                                           : miner_kind_coinbase_max(kind, kind->wants_early);
     printf("%s%s |", kind->is_v2 ? "V2: " : "",
            kind->devices != nullptr ? kind->devices : kind->name);

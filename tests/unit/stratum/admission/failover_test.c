@@ -15,15 +15,28 @@
 #define ATTEMPTS     3     // of ESP-Miner, before it changes the pool
 #define FULL_BLOCK   12    // merkle branches
 #define TOO_LARGE    34000 // bytes of a coinbase prefix
+#define ROLLS        4     // REQUIRES_VERSION_ROLLING
 #define CONFIGURE    "[\"version-rolling\"],{\"version-rolling.mask\":\"ffffffff\"}"
 
-static struct rig *pool_with(size_t prefix_size)
+static struct rig *pool_of_version(uint8_t version, size_t prefix_size)
 {
     struct rig *rig = rig_new("regtest");
+    rig->config.pool_version = version;
     rig->config.difficulty_fixed = 1e-7;
     rig->prefix_size = prefix_size;
     rig_start(rig);
     return rig;
+}
+
+static struct rig *pool_with(size_t prefix_size)
+{
+    return pool_of_version(3, prefix_size);
+}
+
+// From 2.16 on, a Bitaxe limits only the bytes before the extranonce, which version 1 puts last.
+static struct rig *pool_too_large_for(const char *agent)
+{
+    return pool_of_version(strcmp(agent, BITAXE_2_16) == 0 ? 1 : 3, TOO_LARGE);
 }
 
 static void copy_reason(void *context, const struct stratum_refused_device *device)
@@ -137,7 +150,7 @@ UNIT_TEST(bitaxe_stays_and_mines_solo_while_the_coinbase_is_too_large)
 {
     static const char *const agents[] = {BITAXE_2_14, "bitaxe/BM1370/v2.15.0", BITAXE_2_16};
     for (size_t i = 0; i < sizeof(agents) / sizeof(agents[0]); i++) {
-        struct device device = {pool_with(TOO_LARGE), agents[i], RIG_ADDRESS, 0, 0};
+        struct device device = {pool_too_large_for(agents[i]), agents[i], RIG_ADDRESS, 0, 0};
         assert_true(bitaxe_returns(&device));
         assert_false(bitaxe_fails_over(&device, ""));
         assert_true(has_job(rig_take(device.rig, device.session)));
@@ -150,7 +163,8 @@ UNIT_TEST(bitaxe_stays_and_mines_solo_while_the_coinbase_is_too_large)
 
 UNIT_TEST(bitaxe_that_mines_solo_by_choice_is_not_listed)
 {
-    struct device device = {pool_with(TOO_LARGE), BITAXE_2_16, RIG_ADDRESS "+solo", 0, 0};
+    struct device device = {pool_too_large_for(BITAXE_2_16), BITAXE_2_16, RIG_ADDRESS "+solo", 0,
+                            0};
     assert_true(bitaxe_returns(&device));
     assert_false(bitaxe_fails_over(&device, ""));
     assert_true(has_job(rig_take(device.rig, device.session)));
@@ -478,27 +492,21 @@ UNIT_TEST(client_whose_withheld_answers_overflow_is_disconnected)
     rig_free(device.rig);
 }
 
-UNIT_TEST(line_for_a_bitaxe_fits_its_buffer)
+UNIT_TEST(bitaxe_2_16_gets_lines_of_any_length)
 {
-    for (size_t branches = FULL_BLOCK; branches <= 14; branches++) {
-        struct rig *rig = pool_with(200);
-        struct device device = {rig, .session = rig_miner_open(rig, BITAXE_2_16).session};
-        size_t longest = 0;
-        for (size_t size = 7300; rig->refused_count == 0; size += 10) {
-            rig_work_sized(rig, 0x22, true, size, branches);
-            const char *text = rig_take(rig, device.session);
-            assert_true(has_job(text) && strlen(text) <= 16384);
-            longest = rig->asked_solo ? longest : strlen(text);
-        }
-        assert_true(rig->asked_solo);
-        assert_true(longest > 16384 - 100);
-        rig_free(rig);
-    }
+    struct rig *rig = pool_with(200);
+    uint64_t session = rig_miner_open(rig, BITAXE_2_16).session;
+    rig_work_sized(rig, 0x22, true, TOO_LARGE, FULL_BLOCK);
+    const char *text = rig_take(rig, session);
+    assert_true(has_job(text) && strlen(text) > (size_t)2 * TOO_LARGE);
+    assert_false(rig->asked_solo);
+    rig_free(rig);
 }
 
-static struct rig_v2 *request_extended(struct rig *rig, const char *agent, uint16_t extranonce_size)
+static struct rig_v2 *request_extended(struct rig *rig, const char *agent, uint16_t extranonce_size,
+                                       uint32_t flags)
 {
-    struct rig_v2 *v2 = rig_v2_open(rig, agent, 0);
+    struct rig_v2 *v2 = rig_v2_open(rig, agent, flags);
     struct v2_message open = {.type = V2_OPEN_EXTENDED_CHANNEL,
                               .open_channel = {.user_identity = v2_text(RIG_ADDRESS),
                                                .max_target = u256_max(),
@@ -521,13 +529,16 @@ static const struct v2_device {
     uint16_t extranonce_size;
     size_t payload_max;
     const char *remedy;
+    uint32_t flags; // of SetupConnection
 } v2_devices[] = {
-    {"bitaxe/BM1370", 6, 2048, "a standard channel"},
-    {"bitaxe/BM1370", 2, 8192, "a standard channel"},
-    {"bitaxe/BM1397", 6, 2048, "Use Stratum V1"},
-    {"bitaxe/BM1397", 2, 8192, "fewer outputs"},
-    {"NerdQAxe++/BM1370", 6, 2048, "Use Stratum V1"},
-    {"Q1370/BM1370", 6, 2048, "Use Stratum V1"},
+    {"bitaxe/BM1370", 6, 2048, "a standard channel", 0},
+    {"bitaxe/BM1370", 2, 8192, "a standard channel", ROLLS},
+    {"bitaxe/BM1397", 6, 2048, "Use Stratum V1", 0},
+    {"bitaxe/BM1397", 2, 8192, "fewer outputs", 0},
+    {"NerdQAxe++/BM1370", 6, 2048, "Update its firmware", 0},
+    {"Q1370/BM1370", 6, 2048, "Update its firmware", 0},
+    {"NerdQAxe++/BM1370", 6, 16384, "fewer outputs", ROLLS},
+    {"Q1373/BM1373", 6, 16384, "fewer outputs", ROLLS},
 };
 
 // The coinbase grows byte by byte. Once it is too long, a new channel gets solo jobs too, also
@@ -536,11 +547,13 @@ static void assert_served_up_to_its_buffer(const struct v2_device *device, size_
 {
     size_t size = device->payload_max - 32 * branches - 80;
     struct rig *rig = pool_with(size);
-    struct rig_v2 *v2 = request_extended(rig, device->agent, device->extranonce_size);
+    struct rig_v2 *v2 =
+        request_extended(rig, device->agent, device->extranonce_size, device->flags);
     size_t largest = 0;
     rig_v2_expect(v2, V2_OPEN_EXTENDED_CHANNEL_SUCCESS);
     rig_v2_expect(v2, V2_NEW_EXTENDED_JOB);
     rig_v2_expect(v2, V2_SET_NEW_PREV_HASH);
+    rig_pass_on(rig, nullptr);
     for (;; size++) {
         rig_work_sized(rig, 0x11, false, size, branches);
         const struct v2_message *message = rig_v2_expect(v2, V2_NEW_EXTENDED_JOB);
@@ -556,7 +569,7 @@ static void assert_served_up_to_its_buffer(const struct v2_device *device, size_
         rig_work_sized(rig, 0x22, true, size, 0);
     for (size_t i = 0; i < ATTEMPTS; i++) {
         rig_v2_free(v2);
-        v2 = request_extended(rig, device->agent, device->extranonce_size);
+        v2 = request_extended(rig, device->agent, device->extranonce_size, device->flags);
         rig_v2_expect(v2, V2_OPEN_EXTENDED_CHANNEL_SUCCESS);
         assert_true(payload_size(rig_v2_expect(v2, V2_NEW_EXTENDED_JOB)) < 1000);
     }
@@ -577,7 +590,7 @@ UNIT_TEST(channel_that_waits_for_work_is_listed_with_its_first_solo_job)
 {
     struct rig *rig = pool_with(200);
     stratum_hold(rig->stratum, "no template", rig->now);
-    struct rig_v2 *v2 = request_extended(rig, "bitaxe/BM1370", 6);
+    struct rig_v2 *v2 = request_extended(rig, "bitaxe/BM1370", 6, 0);
     rig_work_sized(rig, 0x22, true, 2000, FULL_BLOCK);
     rig_v2_expect(v2, V2_OPEN_EXTENDED_CHANNEL_SUCCESS);
     assert_true(rig->asked_solo);

@@ -90,6 +90,14 @@ UNIT_TEST(forks_and_later_versions_keep_their_kind)
                         "bitaxe (from 2.16)");
 }
 
+UNIT_TEST(q1373_reports_no_share_below_1024)
+{
+    for (int is_v2 = 0; is_v2 < 2; is_v2++) {
+        assert_int_equal(miner_kind_find("Q1373/BM1373", is_v2)->ticket_mask, 1024);
+        assert_int_equal(miner_kind_find("Q1370/BM1370", is_v2)->ticket_mask, 0);
+    }
+}
+
 UNIT_TEST(new_antminers_do_not_inherit_the_limit_of_old_ones)
 {
     assert_int_equal(miner_kind_find("Antminer S23 Hyd./Mon Jan 5 2026", false)->coinbase_max, 0);
