@@ -41,6 +41,7 @@ static void discard(struct miner_book *book)
     map_free_with_values(book->hosts);
     map_free_with_values(book->sessions);
     free(book->mined_scripts.items);
+    free(book->aux_only);
     free(book);
 }
 

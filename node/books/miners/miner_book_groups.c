@@ -10,6 +10,14 @@ struct payout_group *miner_book_group(const struct miner_book *book, const struc
     return address == nullptr ? nullptr : address->group;
 }
 
+size_t miner_book_find_aux_only(const struct miner_book *book, const struct script *payout)
+{
+    size_t i = 0;
+    while (i < book->aux_only_count && !script_equal(&book->aux_only[i], payout))
+        i++;
+    return i;
+}
+
 struct payout_group *group_new(struct now now)
 {
     struct payout_group *group = memory_new(1, sizeof(*group));
@@ -146,6 +154,10 @@ struct payout_group *miner_book_add_group(struct miner_book *book, const struct 
         return nullptr;
     struct payout_group *group = group_new(now);
     group->payout = *payout;
+    size_t mark = miner_book_find_aux_only(book, payout);
+    group->has_only_aux_work = mark < book->aux_only_count;
+    if (group->has_only_aux_work)
+        book->aux_only[mark] = book->aux_only[--book->aux_only_count];
     if (book->groups_count == 0) // the time before the first miner does not count as idle
         rate_init(&book->whole->tally.rate, now.mono);
     book->groups = memory_grow(book->groups, book->groups_count, &book->groups_capacity,

@@ -121,7 +121,7 @@ struct payout_group {
     uint32_t connections, aux_connections; // as in struct miner_view
     enum miner_origin origin;
     // All its work at this node has had an auxiliary address. False if that is unknown, as for work
-    // in earlier pools and releases: to refuse an unattended miner is the worse error.
+    // under earlier releases: to refuse an unattended miner is the worse error.
     bool has_only_aux_work;
     // The address belongs into the tax file: the node has accepted a share of it, or an earlier
     // release has counted it as the owner's.
@@ -177,12 +177,15 @@ struct miner_book {
     struct worker_order workers;        // lists the workers of all addresses
     struct work_days *days;             // its table finds addresses and workers
     struct mined_scripts mined_scripts; // empty without loads_mined_scripts
-    struct map *facts;                  // holds one copy of the facts that workers share
-    struct map *hosts;                  // script and IP address -> struct worker_host
-    struct map *sessions;               // session id -> struct session_owner
-    struct mono_time left_out_until;    // see miner_book_is_full
-    struct mono_time turn_at;           // when the round of groups continues
-    struct mono_time workers_at;        // when the rounds of workers and counts continue
+    // The addresses that had has_only_aux_work in an earlier pool, and have no group yet.
+    struct script *aux_only;
+    size_t aux_only_count, aux_only_capacity;
+    struct map *facts;               // holds one copy of the facts that workers share
+    struct map *hosts;               // script and IP address -> struct worker_host
+    struct map *sessions;            // session id -> struct session_owner
+    struct mono_time left_out_until; // see miner_book_is_full
+    struct mono_time turn_at;        // when the round of groups continues
+    struct mono_time workers_at;     // when the rounds of workers and counts continue
     struct mono_time loaded_at;
     int64_t wall_ahead_ms; // the wall clock less the monotonic one, at the start
     struct round groups_round, workers_round, counts_round;
@@ -220,6 +223,8 @@ void group_free(struct payout_group *group);
 struct payout_group *miner_book_add_group(struct miner_book *book, const struct script *payout,
                                           enum miner_origin origin, struct now now);
 struct payout_group *miner_book_group(const struct miner_book *book, const struct script *payout);
+// The index of the address in book->aux_only; aux_only_count if it is not there.
+size_t miner_book_find_aux_only(const struct miner_book *book, const struct script *payout);
 void group_set_origin(struct miner_book *book, struct payout_group *group,
                       enum miner_origin origin);
 // Finds or adds the group for a login. Returns nullptr if there is no room.

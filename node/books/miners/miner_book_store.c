@@ -1,6 +1,7 @@
 // Saves and loads the book of miners. The keys of its records:
 //   RECORD_ADDRESS          script
-//   RECORD_AUX_ONLY         script; no value. It exists while the address has_only_aux_work
+//   RECORD_AUX_ONLY         script; no value. It exists while the address has_only_aux_work, and
+//                           follows the node to another pool without the address's record
 //   RECORD_WORKER_FIGURES   size of script || script || name
 // In earlier releases, the record of an address also had its charts (released_rings.h). In the
 // first releases, it had its workers too.
@@ -244,7 +245,7 @@ void miner_book_keep_worker(const struct miner_book *book, struct worker *worker
 void miner_book_keep_aux_only(const struct miner_book *book, struct payout_group *group,
                               struct now now)
 {
-    miner_book_keep_group(book, group, now); // no crash leaves the mark without its address
+    miner_book_keep_group(book, group, now); // so that the mark is dropped with the address
     if (group->has_only_aux_work)
         record_put(book->options.store, RECORD_AUX_ONLY, group_key(group), RECORD_NO_KEY);
     else
@@ -419,12 +420,15 @@ static bool load_figures(void *context, struct bytes_view key, struct bytes_view
 static bool load_aux_only(void *context, struct bytes_view key, struct bytes_view)
 {
     const struct book_load *load = context;
+    struct miner_book *book = load->book;
     struct script payout;
-    struct payout_group *group = script_from_bytes(&payout, key.data, key.size)
-                                     ? miner_book_group(load->book, &payout)
-                                     : nullptr;
+    if (!script_from_bytes(&payout, key.data, key.size))
+        return true;
+    struct payout_group *group = miner_book_group(book, &payout);
     if (group != nullptr)
         group->has_only_aux_work = true;
+    else
+        MEMORY_APPEND(book->aux_only, book->aux_only_count, book->aux_only_capacity, payout);
     return true;
 }
 

@@ -79,7 +79,10 @@ bool miner_book_has_mined(const struct miner_book *book, const struct script *pa
 bool miner_book_has_mined_without_aux(const struct miner_book *book, const struct script *payout)
 {
     const struct payout_group *group = miner_book_group(book, payout);
-    return (group == nullptr || !group->has_only_aux_work) && miner_book_has_mined(book, payout);
+    bool has_only_aux_work = group != nullptr
+                                 ? group->has_only_aux_work
+                                 : miner_book_find_aux_only(book, payout) < book->aux_only_count;
+    return !has_only_aux_work && miner_book_has_mined(book, payout);
 }
 
 void miner_book_best_shares(const struct miner_book *book, const struct script *payout,

@@ -247,6 +247,53 @@ WORLD_TEST(old_form_mines_after_its_script_has_and_is_always_looked_up)
     assert_non_null(log_in(node, daemon, old, RIG_ANY));
 }
 
+static bool admits_without_aux(struct shoal *node, const char *name)
+{
+    return rig_connect(
+        rig_new(node, &(struct rig_options){.name = name, .omits_aux_address = true}));
+}
+
+static void mine_without_aux(struct shoal *node, const char *name)
+{
+    struct rig *rig =
+        rig_new(node, &(struct rig_options){.name = name, .has_no_aux_address = true});
+    assert_true(rig_connect(rig));
+    world_until(shoal_world(node), rig_has_job(rig), MINUTE);
+    rig_submit(rig, SHARE_GRAIN);
+}
+
+WORLD_TEST(address_that_has_always_had_a_dogecoin_address_needs_one_in_every_pool)
+{
+    struct owner owner = begin(scene_prepare_merged(world));
+    struct shoal *node = owner.scene.node;
+    struct scene second = owner.scene;
+    struct pool_error error;
+    assert_true(pool_set(&second.pool, "name", "second", &error) &&
+                pool_finish(&second.pool, &error));
+    second.node = scene_add_node(&second, "second");
+    shoal_start(second.node);
+    scene_await_work(second.node);
+    rig_submit(owner.scene.rig, SHARE_GRAIN);
+    rig_submit(rig_start(node, "eve.rig"), SHARE_GRAIN);
+    mine_without_aux(node, "ben.rig");
+    change(&owner,
+           text_at(shoal_ask(second.node, "{\"command\":\"invitation\",\"address\":\"%s\"}",
+                             host_ip(shoal_host(second.node))),
+                   "invitation"),
+           owner.scene.daemon);
+    shoal_stop(node); // before the address has a record in this pool
+    shoal_start(node);
+    scene_await_work(node);
+    assert_false(admits_without_aux(node, "ana.reset"));
+    rig_submit(rig_start(node, "ana.rig"), SHARE_GRAIN);
+    assert_false(admits_without_aux(node, "ana.reset"));
+    assert_true(admits_without_aux(node, "ben.rig"));
+    mine_without_aux(node, "eve.rig");
+    change(&owner, owner.first, owner.scene.daemon);
+    assert_false(admits_without_aux(node, "ana.reset"));
+    assert_true(admits_without_aux(node, "eve.rig"));
+}
+
 WORLD_TEST(old_form_counts_work_in_earlier_pools_of_its_own_coin_only)
 {
     struct owner owner = begin(scene_prepare(world));
