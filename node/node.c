@@ -260,7 +260,8 @@ static bool open_swarm_and_take_in(struct node *node, struct error *error)
 
 static bool open_books(struct node *node, struct error *error)
 {
-    if (!books_open(&node->books, error) || !own_credit_load(&node->mining.credit, error))
+    if (!books_open(&node->books, error) || !own_credit_load(&node->mining.credit, error) ||
+        !miners_load_payees(&node->mining.miners, error))
         return false;
     error_set(error, "the stored blocks cannot be read");
     return mining_load_blocks(&node->mining);

@@ -25,6 +25,7 @@
 #define UPSTREAM_WORKER      "{worker}"
 #define UPSTREAM_AUX_ADDRESS "{doge}"
 #define UPSTREAM_OPTIONS     "{options}"
+#define UPSTREAM_ALLOW_ALL   "all"        // in upstream_allow
 #define CONFIG_SETUP_FILE    "setup.conf" // in the data directory: answers of the first start
 
 // The source of a value; later ones override earlier ones.
@@ -116,6 +117,8 @@ struct config {
     bool stratum_public;                        // serve miners of other nodes
     struct config_list upstream_url;            // fall-back pools (pool_url.h), preferred first
     char upstream_user[256];                    // "{address}.{worker}"
+    bool is_upstream_user_ignored;              // it was a factory address
+    struct config_list upstream_allow;          // payout addresses that may use a fixed user
     char upstream_password[256];                // "": the miner's options
     uint32_t upstream_after_s, upstream_back_s; // delays after own work ends and returns
     uint32_t upstream_share;            // percent of each miner's time, while the node has work
@@ -180,6 +183,8 @@ void config_write_setup(const struct config *config, struct buffer *out);
 bool config_error_name_key(const struct config *config, const char *key, struct error *error);
 // The source of the value of one key.
 enum config_layer config_layer_of(const struct config *config, const char *key);
+// True if the owner has chosen upstream-user, even if that has its default value.
+bool config_has_upstream_user(const struct config *config);
 // Copies the value of one key, and its source.
 void config_copy_key(struct config *to, const struct config *from, const char *key);
 // Calls config_copy_key for all keys whose kind of reload is `part`.

@@ -1,6 +1,7 @@
 // The keys whose value is a list.
 #include <string.h>
 #include "node/base/encoding/plain_text.h"
+#include "node/coin/address.h"
 #include "node/config/check.h"
 #include "node/config/reader.h"
 #include "node/config/values/http_url.h"
@@ -17,12 +18,25 @@ static bool check_receiver(const char *value, struct error *wrong)
     return config_check_receiver(value, wrong) || wrong->code == ERROR_ONCE_ACCEPTED;
 }
 
+// The pool's coin is not known yet.
+static bool check_payee(const char *value, struct error *wrong)
+{
+    return strcmp(value, UPSTREAM_ALLOW_ALL) == 0 ||
+           address_find_coin(value, strlen(value)) != nullptr ||
+           error_set(wrong, "is neither a payout address nor the word " UPSTREAM_ALLOW_ALL);
+}
+
 // The checks of list items, except those that may be any text or have a reader of their own.
 static config_check *const item_checks[] = {
-    [CONFIG_ADDRESSES] = config_check_address, [CONFIG_SOCKETS] = config_check_socket,
-    [CONFIG_PUBLICS] = config_check_public,    [CONFIG_HOSTS] = config_check_host,
-    [CONFIG_ORIGINS] = config_check_origin,    [CONFIG_RECEIVERS] = check_receiver,
-    [CONFIG_POOLS] = config_check_pool,        [CONFIG_FORM] = nullptr,
+    [CONFIG_ADDRESSES] = config_check_address,
+    [CONFIG_SOCKETS] = config_check_socket,
+    [CONFIG_PUBLICS] = config_check_public,
+    [CONFIG_HOSTS] = config_check_host,
+    [CONFIG_ORIGINS] = config_check_origin,
+    [CONFIG_RECEIVERS] = check_receiver,
+    [CONFIG_POOLS] = config_check_pool,
+    [CONFIG_PAYEES] = check_payee,
+    [CONFIG_FORM] = nullptr,
 };
 
 bool config_row_is_list(const struct config_row *row)
@@ -101,7 +115,7 @@ bool config_row_add_items(const struct config_row *row, const char *value, struc
         return config_read_seeds(value, (void *)((uint8_t *)config + row->offset), wrong);
     if (row->kind == CONFIG_LENDERS)
         return config_read_lenders(value, &config->lender, wrong);
-    if (row->kind == CONFIG_POOLS || row->kind == CONFIG_NAMES)
+    if (row->kind == CONFIG_POOLS || row->kind == CONFIG_NAMES || row->kind == CONFIG_PAYEES)
         return add_words(row, value, list_of(row, config), wrong);
     for (;;) {
         size_t size = strcspn(value, ",");

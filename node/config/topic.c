@@ -29,8 +29,8 @@ const struct config_topic config_topics[] = {
      .examples = "# Mine at your fall-back pool until your full node has synced\n"
                  "shoal node --pool bitcoincash \\\n"
                  "    --upstream-url stratum+tcp://pool.example.org:3333\n",
-     .settings = {"upstream-url", "upstream-user", "upstream-password", "upstream-after",
-                  "upstream-back"}},
+     .settings = {"upstream-url", "upstream-user", "upstream-allow", "upstream-password",
+                  "upstream-after", "upstream-back"}},
     {.name = "tor",
      .other_names = {"onion", "socks", "socks5"},
      .hint = "for Tor, set proxy to socks5://127.0.0.1:9050: see \"shoal help tor\"",

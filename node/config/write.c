@@ -71,6 +71,7 @@ void config_row_write(const struct config_row *row, const struct config *config,
     case CONFIG_LENDERS:
     case CONFIG_HOSTS:
     case CONFIG_ORIGINS:
+    case CONFIG_PAYEES:
     case CONFIG_POOLS:
     case CONFIG_TEXTS:
     case CONFIG_NAMES:

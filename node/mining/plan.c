@@ -341,6 +341,7 @@ struct work_plan plan_choose(const struct work_facts *facts)
     if (plan.jobs == WORK_JOBS_POOL && plan_is_behind(facts, &plan, COIN_AUX))
         plan.coins[COIN_AUX].is_mined = false;
     plan.text = plan_reason_text(plan.reason, facts);
+    plan.has_dubious_tip = has_dubious_tip(&plan);
     return plan;
 }
 

@@ -126,8 +126,9 @@ struct work_plan {
     enum work_reason solo_reason; // why these are solo jobs, or would be; REASONS_COUNT: none
     enum work_supply supply[STRATUM_GROUPS_COUNT];
     enum work_reason reason;
-    const char *text; // the reason in words: static, or borrowed from the facts
-    bool is_lasting;  // miners need not wait for the own work before they move
+    const char *text;     // the reason in words: static, or borrowed from the facts
+    bool is_lasting;      // miners need not wait for the own work before they move
+    bool has_dubious_tip; // the jobs may not build on the coin's newest block
 };
 
 struct work_plan plan_choose(const struct work_facts *facts);

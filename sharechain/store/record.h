@@ -28,6 +28,8 @@ enum record_kind {
     RECORD_PEER_BAN,        // mining/swarm/bans.c
     RECORD_MINER_BAN,       // mining/swarm/bans.c
     RECORD_UPSTREAM_ROOM,   // mining/upstream/pool_logins.c
+    RECORD_FIRST_PAYEE,     // mining/upstream/payees.c
+    RECORD_EARLIER_PAYEE,   // mining/upstream/payees.c
     RECORD_ADDRESS,         // books/miners/miner_book_store.c
     RECORD_AUX_ONLY,        // books/miners/miner_book_store.c
     RECORD_WORKER_FIGURES,  // books/miners/miner_book_store.c

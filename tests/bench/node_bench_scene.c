@@ -178,6 +178,8 @@ void scene_start_relay(struct scene *scene, const char *user)
                                  url,
                                  "--upstream-user",
                                  user,
+                                 "--upstream-allow",
+                                 "all",
                                  "--upstream-after",
                                  "1",
                                  "--stratum-shares-per-minute",

@@ -202,7 +202,8 @@ await script('recovery', async () => {
     rows.push(await measure(`coin daemon away for ${AWAY_S} s`, 1, killDaemonFor(AWAY_S), 1));
     rows.push(await measure('the same, with a second daemon', 2, killDaemonFor(AWAY_S), 1));
     const other = await new MockPool({ difficulty: 0.000001 }).listen();
-    const flags = { 'upstream-url': other.url, 'upstream-after': AFTER_S, 'upstream-back': 1 };
+    const flags = { 'upstream-url': other.url, 'upstream-user': 'recovery',
+                    'upstream-after': AFTER_S, 'upstream-back': 1 };
     rows.push(await measure('coin daemon killed, with a fall-back pool', 1,
                             killDaemonBeside(other), ROUNDS, flags));
     await other.close();

@@ -324,7 +324,8 @@ await script('farm', async () => {
     setDefaultHighWaterMark(false, 1); // a paused socket reads up to this many bytes
     const pool = await new MockPool({ script: POOL_SCRIPT, jobSeconds: 3600 }).listen();
     scene = await Scene.begin('farm', { ...FOR_RESTING_RIGS, 'log-level': 'info', rendezvous: 0,
-        'upstream-url': pool.url, 'upstream-user': 'farm', 'upstream-after': 1,
+        'upstream-url': pool.url, 'upstream-user': 'farm', 'upstream-allow': 'all',
+        'upstream-after': 1,
         'upstream-back': 1 }); // a slow upgrade also leaves the node without work
     await judgeGrowth();
     // A full socket refuses a whole job, unless packets are smaller than the job.

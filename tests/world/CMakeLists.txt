@@ -116,7 +116,7 @@ add_story(knots 13910018 0 --main-rules)
 #   finders/miners.c: find_no_aux_address finds nothing
 # A fall-back login lacks doge= although the node has jobs with Dogecoin, or without an alert.
 #   pool_connection.c: reduce_options ignores has_aux_jobs
-#   pool_logins.c: pool_logins_set_aux_jobs does not call restore_aux_address
+#   pool_logins.c: pool_logins_set_rivals does not call restore_aux_address
 #   finders/upstream.c: find_missing_aux finds nothing
 add_story(dogecoin_logins 13910030 8000000000000000000 --main-rules)
 # A node finds links on the tip of a daemon that is behind.

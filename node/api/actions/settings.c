@@ -283,8 +283,10 @@ static const struct api_parameter proxy_parameters[] = {
     MODE, SWITCH("use", "0 removes the proxy."), TEXT("proxy", "Value of proxy; not empty."),
     TEXT("seeds", "As in settings/seeds. A new proxy needs one that answers."), TRUST};
 static const struct api_parameter fall_back_parameters[] = {
-    MODE, TEXT("urls", "Values of upstream-url, separated by blanks or commas."),
+    MODE,
+    TEXT("urls", "Values of upstream-url, separated by blanks or commas."),
     TEXT("user", "Value of upstream-user; not empty with a new pool."),
+    TEXT("allow", "Values of upstream-allow, separated by blanks or commas."),
     TEXT("share", "Value of upstream-share."),
     TEXT("password", "Value of upstream-password. Required for a new pool if one is stored. It is "
                      "removed with the last pool.")};

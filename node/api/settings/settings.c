@@ -46,6 +46,7 @@ static const struct {
     {"stratum-device-override", {nullptr}},
     {"upstream-url", {"upstream-password"}},
     {"upstream-user", {nullptr}},
+    {"upstream-allow", {nullptr}},
     {"upstream-password", {nullptr}},
     {"upstream-share", {nullptr}},
     {"power-price", {nullptr}},

@@ -72,6 +72,20 @@ static bool check_user(struct settings_change *change)
            settings_fail(change, "user", "Enter the user name that your miner has at this pool.");
 }
 
+static bool edit_allowed(struct settings_change *change)
+{
+    char text[SETTINGS_TEXT_SIZE], word[CONFIG_TEXT_SIZE];
+    struct config_list list = {.count = 0};
+    if (!settings_member(change, "allow", text))
+        return true;
+    for (const char *remainder = text; typed_next_word(&remainder, word);) {
+        if (list.count == CONFIG_LIST_MAX)
+            return settings_fail(change, "allow", "Enter eight at most, or the word all.");
+        memcpy(list.items[list.count++], word, sizeof(word));
+    }
+    return settings_set_list(change, "allow", "upstream-allow", &list);
+}
+
 static bool edit_fall_back(struct settings_change *change)
 {
     bool keeps_password = change->before.upstream_password[0] != '\0' &&
@@ -85,7 +99,7 @@ static bool edit_fall_back(struct settings_change *change)
                              "stored one to another pool.");
     if (keeps_password && settings_holder(change, "upstream-url")->upstream_url.count == 0)
         config_setup_remove(&change->setup, "upstream-password");
-    return settings_set_member(change, "user", "upstream-user") &&
+    return settings_set_member(change, "user", "upstream-user") && edit_allowed(change) &&
            settings_set_member(change, "share", "upstream-share") &&
            settings_set_member(change, "password", "upstream-password");
 }

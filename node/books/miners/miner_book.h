@@ -101,6 +101,7 @@ struct miner_view {
     size_t workers_count;
     uint32_t connections;
     uint32_t aux_connections; // those with an address on the auxiliary chain
+    struct wall_time seen_at; // when a connection last began or ended
     struct miner_figures figures;
     double foreign_hashrate_1d; // the part of the day's average that went to fall-back pools
 };

@@ -34,6 +34,7 @@ static void view_group(const struct payout_group *group, struct now now, struct 
     view->workers_count = group->workers.count;
     view->connections = group->connections;
     view->aux_connections = group->aux_connections;
+    view->seen_at = group->seen_at;
     view_tally(&group->tally, &view->figures);
     view_rate(&group->tally.rate, now, &view->figures);
     view->foreign_hashrate_1d = rate_get(&group->foreign_rate, RATE_1D, now.mono);

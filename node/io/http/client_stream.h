@@ -10,6 +10,9 @@
 #include "node/io/net/loop.h"
 
 #define CLIENT_STREAM_UNSENT_MAX 65536
+// An open stream has up to three files: its socket, and a pair that wakes libcurl. While it
+// connects, libcurl's resolver and a second address family need more.
+#define CLIENT_STREAM_FILES_MAX 8
 
 struct client_stream;
 

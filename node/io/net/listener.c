@@ -1,7 +1,9 @@
 #include "node/io/net/uv_state.h"
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/eventfd.h>
 #include <sys/resource.h>
 #include <sys/un.h>
 #include <unistd.h>
@@ -73,6 +75,22 @@ bool net_connection_demote(struct net_connection *connection)
     net_connection_regroup(connection);
     return uv_fileno(&connection->uv.handle, &descriptor) == 0 &&
            descriptor < descriptor_limit(true) / 2;
+}
+
+// A new file gets the lowest free descriptor. The search holds two at a time, so that it takes none
+// from another thread. The first is a new file, which fails if the whole system has run out.
+bool net_has_spare_files(const struct net_loop *, size_t count, bool is_demoted)
+{
+    int limit = descriptor_limit(true) / (is_demoted ? 2 : 1);
+    int first = eventfd(0, EFD_CLOEXEC), last = first;
+    for (size_t i = 1; i < count && last >= 0 && last < limit; i++) {
+        last = fcntl(first, F_DUPFD_CLOEXEC, last + 1);
+        if (last >= 0)
+            close(last);
+    }
+    if (first >= 0)
+        close(first);
+    return last >= 0 && last < limit;
 }
 
 static bool is_beyond_limits(struct net_listener *listener, struct net_connection *connection)

@@ -76,6 +76,9 @@ struct net_listener *net_listener_open(struct net_loop *loop,
 void net_listener_close(struct net_listener *listener);
 // Connections that the system keeps for a listener until they are accepted (net.core.somaxconn).
 size_t net_backlog_max(void);
+// True if so many further files fit below the limit of a patient listener, or with `is_demoted`
+// below that of a demoted connection.
+bool net_has_spare_files(const struct net_loop *loop, size_t count, bool is_demoted);
 enum ip_family net_listener_family(const struct net_listener *listener);
 uint16_t net_listener_port(const struct net_listener *listener);
 uint64_t net_listener_refused_count(const struct net_listener *listener); // above a limit

@@ -68,9 +68,9 @@ void pool_earlier_list(const char *data, struct pool_earlier_list *list)
 const char *pool_earlier_key(size_t i, bool has_other_coin)
 {
     static const char *const keys[] = {
-        "seed",         "secret",        "first-node",        "rendezvous",
-        "upstream-url", "upstream-user", "upstream-password", "upstream-share",
-        "coin-price",   "aux-coin-price"};
+        "seed",           "secret",        "first-node",        "rendezvous",
+        "upstream-url",   "upstream-user", "upstream-password", "upstream-share",
+        "upstream-allow", "coin-price",    "aux-coin-price"};
     // The first four keys belong to one pool; the others stay valid unless the coin changes.
     const size_t joining = 4;
     return i < (has_other_coin ? sizeof(keys) / sizeof(keys[0]) : joining) ? keys[i] : nullptr;

@@ -606,6 +606,12 @@ bool miners_open(struct node_miners *miners, struct error *error)
     return miners_listen(miners, error);
 }
 
+bool miners_load_payees(struct node_miners *miners, struct error *error)
+{
+    return upstreams_load_payees(feeds_upstreams(miners->feeds), miners->books->miner_book) ||
+           error_set(error, "the addresses for fall-back pools" RECORD_UNREADABLE);
+}
+
 static void close_sockets(struct node_miners *miners)
 {
     size_t cursor = 0;

@@ -66,6 +66,8 @@ struct node_miners {
 void miners_init(struct node_miners *miners);
 // Reads keys and bans, and listens on the configured addresses.
 bool miners_open(struct node_miners *miners, struct error *error);
+// Loads which addresses may use a fixed user at fall-back pools. Call it once the books are open.
+bool miners_load_payees(struct node_miners *miners, struct error *error);
 void miners_close(struct node_miners *miners);
 // Used by a reload and at shutdown; existing connections stay open.
 bool miners_listen(struct node_miners *miners, struct error *error);

@@ -17,6 +17,8 @@ static void on_share_checked(void *context, const struct stratum_checked_share *
         net_connection_prefer(connection);
         const struct net_address *peer = net_connection_peer(connection);
         miners->home.has_share |= !peer->is_unix && !ip_is_loopback(&peer->ip);
+        if (checked->payout != nullptr)
+            upstreams_note_share(feeds_upstreams(miners->feeds), checked->payout);
     }
     for (size_t i = 0; i < COINS_COUNT && checked->is_own && checked->share != nullptr; i++)
         self_check_offer(miners->coins[i].check, checked->share, checked->is_guest);

@@ -91,6 +91,20 @@ bool credentials_pay_miner(const struct credentials *patterns)
     return strncmp(patterns->user, UPSTREAM_ADDRESS, strlen(UPSTREAM_ADDRESS)) == 0;
 }
 
+bool credentials_next_address(const struct chain_params *chain, const char **text,
+                              struct text_span *word, struct script *script)
+{
+    while (**text != '\0') {
+        *word = (struct text_span){*text, 0};
+        while (isalnum((unsigned char)word->at[word->size]))
+            word->size++;
+        *text += word->size > 0 ? word->size : 1;
+        if (address_decode(chain, word->at, word->size, script) == ADDRESS_OK)
+            return true;
+    }
+    return false;
+}
+
 // is_prefix: a value follows the name without a separator.
 static void hide_name(const char *name, size_t size, bool is_prefix, char *words)
 {

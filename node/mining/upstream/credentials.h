@@ -3,6 +3,7 @@
 #ifndef SHOAL_NODE_MINING_UPSTREAM_CREDENTIALS_H
 #define SHOAL_NODE_MINING_UPSTREAM_CREDENTIALS_H
 
+#include "node/base/encoding/plain_text.h"
 #include "node/config/config.h"
 #include "stratum/stratum.h"
 
@@ -40,6 +41,10 @@ void credentials_write(const struct credentials *patterns, const struct credenti
 // True if the pool pays the miner's own address, and no account. In "account.{address}", the
 // address is only the name of a worker.
 bool credentials_pay_miner(const struct credentials *patterns);
+// Finds the next word of the text that is an address of this chain, and moves `text` behind it.
+// False if there is none.
+bool credentials_next_address(const struct chain_params *chain, const char **text,
+                              struct text_span *word, struct script *script);
 // Replaces the configured account with asterisks in a pool's message, which visitors can read.
 void credentials_hide_account(const struct credentials *patterns, char *words);
 

@@ -41,6 +41,7 @@ struct feeds {
     struct work_plan plan;
     struct fallback groups[STRATUM_GROUPS_COUNT];
     bool have_pools_failed;
+    bool has_chosen_user;
     bool has_diverted;         // a diverted miner has arrived since the last search began
     unsigned split_configured; // percent
     unsigned split_applied;    // to the engine; 0 while no group has a split
@@ -185,7 +186,8 @@ static void give_up_idle(struct feeds *feeds, enum stratum_group group,
     if (!feeds->groups[group].is_away || !has_only_pools(feeds, group))
         return;
     if (upstreams_count_idle(feeds->upstreams, group) > 0) { // guests do not count
-        feeds->have_pools_failed = !is_any_pool_alive(pools);
+        feeds->have_pools_failed =
+            !is_any_pool_alive(pools) && !upstreams_lack_files(feeds->upstreams);
         upstreams_set_probing(feeds->upstreams, feeds->have_pools_failed);
     }
     upstreams_disconnect_idle(feeds->upstreams, group);
@@ -262,6 +264,16 @@ static bool has_own_jobs(const struct work_plan *plan, enum stratum_group group)
     return plan->supply[group] == SUPPLY_OWN || plan->supply[group] == SUPPLY_RESERVE;
 }
 
+static void set_rivals(const struct feeds *feeds, const struct work_plan *plan)
+{
+    struct upstreams_rivals rivals = {.is_pool_chosen =
+                                          feeds->has_chosen_user || feeds->split_configured > 0};
+    for (enum stratum_group group = 0; group < STRATUM_GROUPS_COUNT; group++)
+        rivals.has_jobs[group] = has_own_jobs(plan, group) && !plan->has_dubious_tip;
+    rivals.has_aux_jobs = rivals.has_jobs[STRATUM_BOTH_COINS] && plan->coins[COIN_AUX].is_mined;
+    upstreams_set_rivals(feeds->upstreams, &rivals);
+}
+
 // A miner may stay at its backup pool for long after the node has work for it again.
 static void forget_unserved(const struct feeds *feeds, const struct work_plan *plan)
 {
@@ -289,8 +301,7 @@ void feeds_follow(struct feeds *feeds, const struct work_plan *plan)
         else if (plan->is_lasting)
             fallback_expect_none(fallback, now.mono);
     }
-    upstreams_set_aux_jobs(feeds->upstreams, has_own_jobs(plan, STRATUM_BOTH_COINS) &&
-                                                 plan->coins[COIN_AUX].is_mined);
+    set_rivals(feeds, plan);
     if (!has_only_pools(feeds, STRATUM_BOTH_COINS))
         feeds->have_pools_failed = false;
     if (plan->supply[STRATUM_ONE_COIN] == SUPPLY_NONE)
@@ -324,6 +335,7 @@ static void read_config(struct feeds *feeds, const struct config *config)
         feeds->groups[group].after_ms = INT64_C(1000) * config->upstream_after_s;
         feeds->groups[group].back_ms = INT64_C(1000) * config->upstream_back_s;
     }
+    feeds->has_chosen_user = config_has_upstream_user(config);
     feeds->split_configured =
         upstreams_is_configured(feeds->upstreams) ? config->upstream_share : 0;
 }
@@ -396,6 +408,8 @@ struct feeds_view feeds_view(const struct feeds *feeds)
         .has_waiting_login = pools.is_waiting,
         .unsuited = pools.unsuited,
         .without_aux = pools.without_aux,
+        .has_unpaid = pools.has_unpaid,
+        .has_unmarked = !fallback->has_work && pools.has_unmarked,
         .split_percent = feeds->split_configured,
         .shares = pools.shares,
         .back_ms = back.ms == MONO_NEVER.ms ? -1 : back.ms - now_of(feeds).mono.ms,

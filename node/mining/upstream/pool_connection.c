@@ -15,7 +15,9 @@
 //
 // - The pool closes a connection that has delivered a share, or that has lasted CALM_MS and has
 //   lost none: its login connects again at once.
-// - The pool refuses a user name, or its terms do not suit the miners: that login uses another.
+// - The pool refuses a user name, its terms do not suit the miners, or its jobs have a flaw that
+// the
+//   node's own jobs lack: that login uses another.
 // - A new connection gets no job, but the pool serves other logins: that login prefers another.
 // - A connection fails in another way: its login waits RETRY_MS. At the node's own pool it first
 //   tries other nodes, without a wait.
@@ -23,7 +25,6 @@
 //
 // Lost shares and the waits after failures count in the login's measure of the pool (answers.h).
 #include <assert.h>
-#include <ctype.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -38,6 +39,7 @@
 #define REOPEN_MS   1000   // the least time between two connections of a login that delivers shares
 #define RETARGET_MS 60000  // A difficulty that falls after this time is not the pool's first one.
 #define AVOIDED_MS  300000 // For so long, a login avoids a pool that served only other logins.
+#define UNMARKED_MS 120000 // A pool's daemon of the auxiliary chain restarts within this time.
 
 // A pool that has ignored the chips' difficulty floor is not asked for it for this long.
 #define DEAF_MS      300000
@@ -164,12 +166,32 @@ void pool_connection_drop(struct pool_connection *connection)
     retire(connection);
 }
 
-// True if the coinbase contains the miner's script: a solo pool that pays the miner itself.
-static bool pays(const struct upstream_job *job, const struct script *payout)
+static bool coinbase_has(const struct upstream_job *job, const uint8_t *bytes, size_t size)
 {
-    return payout->size > 0 &&
-           (memmem(job->after, job->after_size, payout->bytes, payout->size) != nullptr ||
-            memmem(job->before, job->before_size, payout->bytes, payout->size) != nullptr);
+    return memmem(job->after, job->after_size, bytes, size) != nullptr ||
+           memmem(job->before, job->before_size, bytes, size) != nullptr;
+}
+
+// Notes whether the job pays the miner itself, as that of a solo pool does, and whether it has the
+// mark of merged mining. The time without that mark goes on over the pool's connections.
+static void read_coinbase(struct pool_connection *connection, const struct upstream_job *job)
+{
+    static const uint8_t mark[] = {0xfa, 0xbe, 0x6d, 0x6d};
+    const struct pool_login *login = connection->login;
+    const struct script *payout = &login->profile.payout;
+    struct listed_pool *pool = pool_of(connection);
+    struct mono_time now = pool_logins_now(connection->logins).mono;
+    connection->has_paid = connection->has_paid || coinbase_has(job, payout->bytes, payout->size);
+    if (login->profile.group != STRATUM_BOTH_COINS)
+        return;
+    if (coinbase_has(job, mark, sizeof(mark))) {
+        connection->unmarked_at = pool->unmarked_at = MONO_NEVER;
+        return;
+    }
+    pool->unmarked_at = mono_min(pool->unmarked_at, mono_after(now, UNMARKED_MS));
+    connection->unmarked_at = login->flaws[connection->pool].kind == FLAW_UNMARKED
+                                  ? now
+                                  : mono_min(connection->unmarked_at, pool->unmarked_at);
 }
 
 // True if the pool should pay the miner in its coinbase, and has not. That is not expected of the
@@ -184,13 +206,13 @@ bool pool_connection_lacks_payment(const struct pool_connection *connection)
 static bool has_address(const struct chain_params *chain, const char *text)
 {
     struct script script;
-    for (size_t size; *text != '\0'; text += size > 0 ? size : 1) {
-        for (size = 0; isalnum((unsigned char)text[size]);)
-            size++;
-        if (address_decode(chain, text, size, &script) == ADDRESS_OK)
-            return true;
-    }
-    return false;
+    struct text_span word;
+    return credentials_next_address(chain, &text, &word, &script);
+}
+
+static bool is_unmarked(const struct pool_connection *connection)
+{
+    return mono_is_due(connection->unmarked_at, pool_logins_now(connection->logins));
 }
 
 // An account with a password of the owner's choice needs no address: the pool pays it both coins.
@@ -199,6 +221,8 @@ bool pool_connection_lacks_aux(const struct pool_connection *connection)
     const struct upstreams_options *options = connection->logins->options;
     const struct login_profile *profile = &connection->login->profile;
     const struct credentials *login = &profile->credentials;
+    if (is_unmarked(connection))
+        return true;
     if (profile->miner.aux_address[0] == '\0' ||
         has_address(&options->aux_chain->params, login->user))
         return false;
@@ -206,6 +230,30 @@ bool pool_connection_lacks_aux(const struct pool_connection *connection)
         return connection->passed == PASSED_SOLO;
     return has_address(options->chain, login->user) &&
            !has_address(&options->aux_chain->params, login->password);
+}
+
+bool pool_connection_check_flaws(struct pool_connection *connection)
+{
+    struct pool_logins *logins = connection->logins;
+    struct pool_login *login = connection->login;
+    struct pool_flaw *known = &login->flaws[connection->pool];
+    struct now now = pool_logins_now(logins);
+    bool is_unpaid = pool_connection_lacks_payment(connection);
+    enum flaw_kind kind = is_unpaid && pool_login_minds(logins, login, FLAW_UNPAID) ? FLAW_UNPAID
+                          : is_unmarked(connection)                                 ? FLAW_UNMARKED
+                                                                                    : FLAW_NONE;
+    if (!pool_login_minds(logins, login, kind)) {
+        if (known->kind == FLAW_UNPAID ? !is_unpaid : !is_unmarked(connection))
+            known->kind = FLAW_NONE;
+        return true;
+    }
+    if (known->kind != kind && !login->profile.is_guest)
+        warnings_flaw(&pool_of(connection)->warnings, login->profile.credentials.user, kind, now);
+    *known = (struct pool_flaw){kind, mono_after(now.mono, REFUSED_MS)};
+    if (kind == FLAW_UNPAID && login->profile.is_diverted)
+        logins->unpaid_until = mono_after(now.mono, STRATUM_UNSERVED_MS);
+    pool_connection_drop(connection);
+    return false;
 }
 
 static void on_miner_left(void *context)
@@ -375,12 +423,13 @@ static void on_job(void *context, const struct upstream_job *job)
     passed.difficulty = hold_difficulty(connection, &demand, job->difficulty);
     connection->terms = terms_of(&passed);
     connection->terms.is_own_pool = pool_of(connection)->url.is_own_pool;
-    if (!pool_connection_check_terms(connection, &needs.miners, needs.rolled))
+    read_coinbase(connection, job);
+    if (!pool_connection_check_terms(connection, &needs.miners, needs.rolled) ||
+        !pool_connection_check_flaws(connection))
         return;
     if (job->difficulty == login->suggested)
         login->suggested = 0;
     pass_wish(connection, demand.difficulty_wished);
-    connection->has_paid = connection->has_paid || pays(job, &login->profile.payout);
     if (is_first)
         begin_work(connection, job);
     pool_logins_store_room(logins, job->extranonce2_size);
@@ -519,7 +568,8 @@ static bool reduce_options(const struct pool_connection *connection)
     if (login == nullptr || pool_of(connection)->url.is_own_pool || has_owners_password(connection))
         return false;
     enum passed_options *passed = &login->passed[connection->pool];
-    enum passed_options fewest = connection->logins->has_aux_jobs ? PASSED_PAYEES : PASSED_SOLO;
+    enum passed_options fewest =
+        connection->logins->rivals.has_aux_jobs ? PASSED_PAYEES : PASSED_SOLO;
     const char *refused = login->profile.miner.options[*passed];
     while (++*passed <= fewest) {
         if (strcmp(login->profile.miner.options[*passed], refused) != 0)
@@ -549,7 +599,8 @@ void pool_connection_open_test(struct pool_logins *logins, const struct pool_rou
         struct pool_login *login = logins->items[(first + i) % logins->count];
         if (((login->refusing | pool_login_forbidden(logins, login)) >> route->pool & 1) != 0)
             continue;
-        logins->tests[route->pool] = pool_connection_open(logins, route, login);
+        if (pool_logins_find_files(logins, login) == FILES_SPARE)
+            logins->tests[route->pool] = pool_connection_open(logins, route, login);
         return;
     }
 }
@@ -607,6 +658,7 @@ struct pool_connection *pool_connection_open(struct pool_logins *logins,
                                            .url = route->url,
                                            .opened_at = pool_logins_now(logins).mono,
                                            .renew_at = MONO_NEVER,
+                                           .unmarked_at = MONO_NEVER,
                                            .is_guest = names->profile.is_guest,
                                            .redirects = route->redirects};
     struct pool_url *url = &connection->url;

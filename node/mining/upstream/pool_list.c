@@ -24,7 +24,7 @@ static bool names_workers(const struct config *config)
 {
     return strstr(config->upstream_password, UPSTREAM_WORKER) != nullptr ||
            (strstr(config->upstream_user, UPSTREAM_WORKER) != nullptr &&
-            config_layer_of(config, "upstream-user") != CONFIG_LAYER_DEFAULT);
+            config_has_upstream_user(config));
 }
 
 bool pool_list_matches(const struct pool_list *list, const struct config *config)
@@ -45,16 +45,18 @@ void pool_list_read(struct pool_list *list, const struct config *config, struct 
 {
     memset(list->items, 0, sizeof(list->items));
     list->count = 0;
-    list->has_own_pool = false;
+    list->has_own_pool = list->has_other_pool = false;
     for (size_t i = 0; i < config->upstream_url.count; i++) {
         struct pool_url url;
         if (!read_url(list, config->upstream_url.items[i], &url))
             continue;
         struct listed_pool *pool = &list->items[list->count++];
         pool->url = url;
+        pool->unmarked_at = MONO_NEVER;
         snprintf(pool->text, sizeof(pool->text), "%s", config->upstream_url.items[i]);
         pool->warnings = (struct pool_warnings){.all = &list->warnings, .url = pool->text};
         list->has_own_pool = list->has_own_pool || pool->url.is_own_pool;
+        list->has_other_pool = list->has_other_pool || !pool->url.is_own_pool;
     }
     list->names_workers = names_workers(config);
     struct credentials *patterns = &list->patterns;
@@ -62,6 +64,16 @@ void pool_list_read(struct pool_list *list, const struct config *config, struct 
     snprintf(patterns->password, sizeof(patterns->password), "%s", config->upstream_password);
     if (list->count > 0)
         choice_init(&list->choice, list->count, now);
+}
+
+bool pool_list_has_fixed_user(const struct pool_list *list)
+{
+    return list->has_other_pool && !credentials_pay_miner(&list->patterns);
+}
+
+bool pool_list_bars(const struct pool_list *list, const struct script *payout, struct now now)
+{
+    return pool_list_has_fixed_user(list) && !payees_allow(&list->payees, payout, now);
 }
 
 void pool_list_note_job(struct pool_list *list, size_t pool, const struct upstream_job *job,

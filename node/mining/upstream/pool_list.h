@@ -16,6 +16,7 @@
 #define SHOAL_NODE_MINING_UPSTREAM_POOL_LIST_H
 
 #include "node/mining/upstream/choice.h"
+#include "node/mining/upstream/payees.h"
 #include "node/mining/upstream/terms.h"
 #include "node/mining/upstream/warnings.h"
 
@@ -28,6 +29,8 @@ struct listed_pool {
     bool was_suspended;          // it was suspended, and has accepted no share since
     struct pool_warnings warnings;
     struct mono_time deaf_until; // it ignored a difficulty floor; request none until then
+    // When its jobs will have lacked merged mining for too long; MONO_NEVER: the last one had it.
+    struct mono_time unmarked_at;
 
     // Internal from here on.
     unsigned nodes_failed; // nodes of the own pool that have failed in a row
@@ -36,14 +39,16 @@ struct listed_pool {
     struct mono_time stuck_at;
 };
 
-// The caller sets `warnings.log`; the other members start zeroed.
+// The caller sets `warnings.log` and `payees`; the other members start zeroed.
 struct pool_list {
     struct listed_pool items[CONFIG_LIST_MAX]; // in the order of the configuration
     size_t count;
     bool has_own_pool;           // one of them is the node's own
+    bool has_other_pool;         // one of them is not
     bool skips_own_pool;         // set by the caller: leave out the node's own pool
     struct credentials patterns; // as configured
     bool names_workers;          // the owner has set a pattern with {worker}
+    struct payees payees;        // the addresses that may use a fixed user
     struct pool_choice choice;   // valid if there are pools
     struct warnings warnings;
 };
@@ -52,6 +57,10 @@ struct pool_list {
 bool pool_list_matches(const struct pool_list *list, const struct config *config);
 // Replaces the pools by those of the configuration, with empty track records.
 void pool_list_read(struct pool_list *list, const struct config *config, struct now now);
+// True if a listed pool pays the configured user, whatever the miner's address is.
+bool pool_list_has_fixed_user(const struct pool_list *list);
+// True if such a pool must not serve this address of the owner's port now.
+bool pool_list_bars(const struct pool_list *list, const struct script *payout, struct now now);
 
 // Takes the pool's terms from a job. The first job of a connection proves that the pool works.
 void pool_list_note_job(struct pool_list *list, size_t pool, const struct upstream_job *job,

@@ -7,6 +7,7 @@
 // logins stay. Only if the pool loses the work of those, too, is it suspended for all.
 #include "node/mining/upstream/pool_logins.h"
 #include <stdlib.h>
+#include <string.h>
 #include "node/base/memory.h"
 #include "node/base/pacing/backoff.h"
 #include "node/mining/upstream/pool_logins_state.h"
@@ -27,9 +28,12 @@ static bool is_refused(const struct pool_login *login, struct now now)
             !mono_is_due(login->suspended_until, now));
 }
 
-// True if each pool is suspended or closed to the login, so that its miners need not wait.
+// True if each pool is suspended or closed to the login, or the node cannot connect, so that its
+// miners need not wait.
 static bool is_hopeless(const struct pool_logins *logins, const struct pool_login *login)
 {
+    if (login->lacks_files)
+        return true;
     struct now now = pool_logins_now(logins);
     uint32_t closed = pool_login_forbidden(logins, login) |
                       (mono_is_due(login->refusing_until, now) ? 0 : login->refusing);
@@ -74,7 +78,7 @@ static size_t pool_for(const struct pool_logins *logins, const struct pool_login
     const struct pool_needs needs = pool_login_needs(logins, login);
     struct pool_needs wishes = needs;
     struct now now = pool_logins_now(logins);
-    wishes.refusing |= login->avoided;
+    wishes.refusing |= login->avoided | pool_login_flawed(logins, login).bearable;
     size_t pool = pool_list_choose(logins->pools, &wishes, now);
     return pool != CHOICE_NONE ? pool : pool_list_choose(logins->pools, &needs, now);
 }
@@ -97,6 +101,7 @@ void pool_logins_remove_all(struct pool_logins *logins)
         pool_connection_drop(logins->tests[i]);
     while (logins->count > 0)
         remove_login(logins, logins->count - 1);
+    logins->unpaid_until = (struct mono_time){};
     for (struct pool_connection *each = logins->retired; each != nullptr; each = each->next_retired)
         each->pool = CHOICE_NONE; // Another pool may get its number.
 }
@@ -109,6 +114,25 @@ static void on_waiting_miner_left(void *context)
 static struct pool_route route_to(const struct pool_logins *logins, size_t pool)
 {
     return (struct pool_route){.pool = pool, .url = logins->pools->items[pool].url};
+}
+
+// A lack of files says nothing about the pool, so it is no failure of one.
+static bool has_files(struct pool_logins *logins, struct pool_login *login, struct now now)
+{
+    enum spare_files files = pool_logins_find_files(logins, login);
+    bool is_lacking = files == FILES_LACKING && login->current == nullptr;
+    if (is_lacking && !login->profile.is_guest) {
+        if (mono_is_due(logins->starved_until, now))
+            warnings_files(&logins->pools->warnings);
+        logins->starved_until = mono_after(now.mono, STRATUM_UNSERVED_MS);
+    }
+    if (is_lacking) // Only a miner that is here gets the next free files.
+        login->awaited_until = (struct mono_time){};
+    if (files != FILES_PROMISED && login->lacks_files != is_lacking) {
+        login->lacks_files = is_lacking;
+        pool_logins_wake(logins);
+    }
+    return files == FILES_SPARE;
 }
 
 // Connects the login to the pool that it should use. Returns false if there is none for now.
@@ -134,7 +158,7 @@ static bool connect_login(struct pool_logins *logins, struct pool_login *login, 
     bool is_connected = login->next != nullptr || (current != nullptr && current->pool == pool &&
                                                    current->state == CONNECTION_SERVING);
     size_t most = login->profile.is_guest ? CONNECTING_MAX / 2 : CONNECTING_MAX;
-    if (is_connected || is_waiting || logins->connecting >= most)
+    if (is_connected || is_waiting || logins->connecting >= most || !has_files(logins, login, now))
         return true;
     struct pool_route route =
         login->redirect.redirects > 0 ? login->redirect : route_to(logins, pool);
@@ -222,8 +246,11 @@ static void serve_login(struct pool_logins *logins, struct pool_login *login, st
     const struct pool_needs needs = pool_login_needs(logins, login);
     struct pool_connection *current = login->current;
     update_yield(logins, login);
-    if (current != nullptr && pool_connection_check_terms(current, &needs.miners, needs.rolled) &&
-        mono_is_due(current->renew_at, now))
+    if (current != nullptr && (pool_login_forbidden(logins, login) >> current->pool & 1) != 0)
+        pool_connection_drop(current);
+    else if (current != nullptr && pool_connection_check_flaws(current) &&
+             pool_connection_check_terms(current, &needs.miners, needs.rolled) &&
+             mono_is_due(current->renew_at, now))
         current->state = CONNECTION_LEAVING;
     if (!connect_login(logins, login, now) && login->current == nullptr)
         handle_unserved(logins, login, now);
@@ -235,11 +262,21 @@ static struct mono_time login_deadline(const struct pool_logins *logins,
                                        const struct pool_login *login, struct now now)
 {
     const struct mono_time times[] = {
-        login->wait_until, login->suspended_until, yield_at(logins, login), idle_at(logins, login),
-        login->current != nullptr ? login->current->renew_at : login->unsuited_until};
+        login->wait_until,
+        login->suspended_until,
+        yield_at(logins, login),
+        idle_at(logins, login),
+        login->current != nullptr ? login->current->renew_at : login->unsuited_until,
+        login->current != nullptr ? login->current->unmarked_at : MONO_NEVER,
+        logins->pools->payees.held_until,
+        logins->files[login->profile.is_guest].retry_at};
     struct mono_time next = MONO_NEVER;
     for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++)
         next = mono_is_due(times[i], now) ? next : mono_min(next, times[i]);
+    for (size_t i = 0; i < logins->pools->count; i++) {
+        if (!mono_is_due(login->flaws[i].retry_at, now))
+            next = mono_min(next, login->flaws[i].retry_at);
+    }
     if (login->next != nullptr)
         return next;
     const struct pool_needs needs = pool_login_needs(logins, login);
@@ -426,6 +463,16 @@ const struct login_profile *pool_logins_profile(const struct pool_logins *logins
     return &logins->items[number]->profile;
 }
 
+// The flaw that keeps a login without work from the first such pool.
+static enum flaw_kind find_flaw(const struct pool_logins *logins, const struct pool_login *login)
+{
+    for (size_t i = 0; i < logins->pools->count && login->current == nullptr; i++) {
+        if (pool_login_minds(logins, login, login->flaws[i].kind))
+            return login->flaws[i].kind;
+    }
+    return FLAW_NONE;
+}
+
 struct login_view pool_logins_view(const struct pool_logins *logins, size_t number)
 {
     const struct pool_login *login = logins->items[number];
@@ -437,6 +484,9 @@ struct login_view pool_logins_view(const struct pool_logins *logins, size_t numb
     view.is_diverted = login->profile.is_diverted;
     view.yields = mono_is_due(yield_at(logins, login), now);
     view.is_refused = is_refused(login, now);
+    view.is_barred = pool_login_is_barred(logins, login);
+    view.flaw = find_flaw(logins, login);
+    view.has_met_pool = view.is_refused || pool_login_flawed(logins, login).closed != 0;
     view.is_unproven = login->suspensions > 0 && !login->profile.is_guest &&
                        !(view.has_work && login->current->has_delivered);
     view.is_unsuited = stays_unsuited(logins, login);
@@ -449,12 +499,29 @@ struct login_view pool_logins_view(const struct pool_logins *logins, size_t numb
     return view;
 }
 
+bool pool_logins_has_unpaid_diverted(const struct pool_logins *logins)
+{
+    return !logins->rivals.is_pool_chosen &&
+           !mono_is_due(logins->unpaid_until, pool_logins_now(logins));
+}
+
+bool pool_logins_lack_files(const struct pool_logins *logins)
+{
+    return !mono_is_due(logins->starved_until, pool_logins_now(logins));
+}
+
 const char *pool_logins_obstacle(const struct pool_logins *logins, const struct stratum_feed *feed)
 {
     for (size_t i = 0; i < logins->count; i++) {
         const struct pool_login *login = logins->items[i];
         if (login->waiting != feed)
             continue;
+        if (pool_login_is_barred(logins, login))
+            return STRATUM_STAYS "its address may not mine for the user at the fall-back pool.";
+        if (login->lacks_files)
+            return STRATUM_STAYS "the node has reached its limit of open files.";
+        if (find_flaw(logins, login) == FLAW_UNMARKED)
+            return STRATUM_STAYS "the fall-back pool does not mine Dogecoin.";
         if (error_is_set(&login->obstacle))
             return login->obstacle.text;
         if (!mono_is_due(login->suspended_until, pool_logins_now(logins)))
@@ -500,21 +567,28 @@ static void restore_aux_address(const struct pool_logins *logins, struct pool_lo
         pool_connection_drop(login->current);
 }
 
-void pool_logins_set_aux_jobs(struct pool_logins *logins, bool has_aux_jobs)
+void pool_logins_set_rivals(struct pool_logins *logins, const struct upstreams_rivals *rivals)
 {
-    if (logins->has_aux_jobs == has_aux_jobs)
+    const struct upstreams_rivals before = logins->rivals;
+    struct now now = pool_logins_now(logins);
+    if (memcmp(&before, rivals, sizeof(before)) == 0)
         return;
-    logins->has_aux_jobs = has_aux_jobs;
+    logins->rivals = *rivals;
     for (size_t i = 0; i < logins->count; i++) {
         struct pool_login *login = logins->items[i];
-        if (has_aux_jobs)
+        enum stratum_group group = login->profile.group;
+        bool lost_aux = before.has_aux_jobs && !rivals->has_aux_jobs && group == STRATUM_BOTH_COINS;
+        bool lost_jobs = lost_aux || (before.has_jobs[group] && !rivals->has_jobs[group]);
+        if (rivals->has_aux_jobs)
             restore_aux_address(logins, login);
         // A pool that has refused the login may accept it without the address.
-        if (!has_aux_jobs && login->profile.group == STRATUM_BOTH_COINS &&
-            is_refused(login, pool_logins_now(logins))) {
+        if (lost_aux && is_refused(login, now)) {
             login->refusing_until.ms = 0;
-            login->idle_since = pool_logins_now(logins).mono;
+            login->idle_since = now.mono;
         }
+        // The wait for a pool with a flaw begins only now.
+        if (lost_jobs && pool_login_flawed(logins, login).bearable != 0)
+            login->idle_since = now.mono;
     }
     pool_logins_wake(logins);
 }

@@ -24,8 +24,14 @@ void pool_logins_load(struct pool_logins *logins);
 void pool_logins_set_use(struct pool_logins *logins, enum stratum_group group,
                          enum upstreams_use use);
 void pool_logins_set_probing(struct pool_logins *logins, bool is_probing);
-void pool_logins_set_aux_jobs(struct pool_logins *logins, bool has_aux_jobs);
+void pool_logins_set_rivals(struct pool_logins *logins, const struct upstreams_rivals *rivals);
 bool pool_logins_is_split(const struct pool_logins *logins, enum stratum_group group);
+// Makes the logins act on a change in the next turn of the loop, and calls `changed`.
+void pool_logins_wake(struct pool_logins *logins);
+// True if a diverted miner has lately gone solo because of FLAW_UNPAID.
+bool pool_logins_has_unpaid_diverted(const struct pool_logins *logins);
+// True if a login of the owner's port has lately lacked files for a connection.
+bool pool_logins_lack_files(const struct pool_logins *logins);
 // Removes all logins and tests; their miners return to the node's own feed. Call it before the list
 // of pools changes.
 void pool_logins_remove_all(struct pool_logins *logins);
@@ -61,7 +67,10 @@ struct login_view {
     bool is_refused;  // it has no work, and a pool has lately refused its name or lost its work
     bool is_unproven; // it has left a pool that lost its work, and now has no accepted share
     bool is_diverted;
-    bool is_unsuited; // no pool suits its miners, so they have or will get the node's own jobs
+    bool is_barred;      // its address must not mine for the fixed user (payees.h)
+    enum flaw_kind flaw; // for which it has no work, and prefers the node's own jobs
+    bool has_met_pool;   // a pool has lately answered, but does not serve it
+    bool is_unsuited;    // no pool suits its miners, so they have or will get the node's own jobs
     bool has_work;
     size_t pool; // the pool that supplies the work
     struct login_doubts doubts;

@@ -11,6 +11,7 @@
 //   and LEAVING.
 // - The engine gets only jobs whose terms suit all miners of their login.
 // - While the node has jobs of both coins, no login or connection of one has PASSED_SOLO.
+// - No login has the jobs of a pool that pool_login_forbidden names.
 // - A suspended pool has only retired connections.
 // - Guests cannot take a pool from the owner's miners, by rejected shares or by failed connections.
 #ifndef SHOAL_NODE_MINING_UPSTREAM_POOL_LOGINS_STATE_H
@@ -43,17 +44,18 @@ struct pool_connection {
     struct pool_url url;
     struct mono_time opened_at;
     struct mono_time job_since;
-    struct mono_time share_at;  // of its last share; 0: none
-    unsigned redirects;         // reconnect requests in quick succession that led to it
-    struct pool_terms terms;    // of its last job
-    struct mono_time renew_at;  // when to reconnect (hold_difficulty); MONO_NEVER: not due
-    double floor_asked;         // requested difficulty_floor (struct stratum_demand); 0: none
-    enum passed_options passed; // in its password
-    bool has_wished;            // a difficulty was suggested to the pool (pass_wish)
-    bool has_paid;              // the coinbase of one of its jobs has the address of its login
-    bool is_guest;              // it uses a guest's credentials
-    bool has_delivered;         // the pool has accepted one of its shares
-    uint64_t unanswered;        // shares
+    struct mono_time share_at;    // of its last share; 0: none
+    unsigned redirects;           // reconnect requests in quick succession that led to it
+    struct pool_terms terms;      // of its last job
+    struct mono_time renew_at;    // when to reconnect (hold_difficulty); MONO_NEVER: not due
+    struct mono_time unmarked_at; // as in struct listed_pool, for its own jobs
+    double floor_asked;           // requested difficulty_floor (struct stratum_demand); 0: none
+    enum passed_options passed;   // in its password
+    bool has_wished;              // a difficulty was suggested to the pool (pass_wish)
+    bool has_paid;                // the coinbase of one of its jobs has the address of its login
+    bool is_guest;                // it uses a guest's credentials
+    bool has_delivered;           // the pool has accepted one of its shares
+    uint64_t unanswered;          // shares
     struct pool_connection *next_retired;
 };
 
@@ -64,6 +66,12 @@ struct pool_route {
     unsigned redirects;
 };
 
+// The flaw for which a login has left a pool. Only a job without that flaw clears it.
+struct pool_flaw {
+    enum flaw_kind kind;
+    struct mono_time retry_at;
+};
+
 // The miners with one user name at the pool.
 struct pool_login {
     struct login_profile profile;
@@ -72,6 +80,7 @@ struct pool_login {
     bool is_new;           // its miners still wait for the result of its first connections
     bool is_unsuited;      // a pool does not suit them, and no other one is likely to serve them
     bool has_yielded;      // they have had the node's own jobs while they waited
+    bool lacks_files;      // its last attempt to connect has met the limit of open files
     struct error obstacle; // why no pool suits them; clear if that is not why they wait
 
     struct pool_connection *current; // the miners are on its feed
@@ -84,6 +93,7 @@ struct pool_login {
     uint32_t refusing;                           // bit mask of the pools that refuse its name
     struct mono_time refusing_until; // when those pools are retried, unless the login has work
     struct answers answers[CONFIG_LIST_MAX]; // by the number of the pool
+    struct pool_flaw flaws[CONFIG_LIST_MAX]; // likewise
     struct closed_connection { // the last one, if the pool has closed it without a loss
         size_t pool;
         struct mono_time at;
@@ -119,7 +129,16 @@ struct pool_logins {
     bool is_woken; // the timer is set to the next turn
     enum upstreams_use uses[STRATUM_GROUPS_COUNT];
     bool is_probing;
-    bool has_aux_jobs; // see upstreams_set_aux_jobs
+    struct upstreams_rivals rivals;
+    // A diverted miner has met FLAW_UNPAID. Its login ends, but it tries again before this time.
+    struct mono_time unpaid_until;
+    struct mono_time starved_until; // see pool_logins_lack_files
+    // The last search for files of the owner's logins, and of the guests'. A failure holds for all
+    // logins until `retry_at`.
+    struct files_search {
+        enum spare_files { FILES_SPARE, FILES_PROMISED, FILES_LACKING } result;
+        struct mono_time retry_at;
+    } files[2];
 
     struct pool_login *items[POOL_LOGINS_MAX];
     size_t count;
@@ -136,11 +155,21 @@ struct now pool_logins_now(const struct pool_logins *logins);
 // The feed that has the login's miners.
 struct stratum_feed *pool_login_feed(const struct pool_login *login);
 void pool_logins_schedule(struct pool_logins *logins);
-// Lets the timer act on a change in the next turn of the loop, and calls `changed`.
-void pool_logins_wake(struct pool_logins *logins);
 enum upstreams_use pool_login_use(const struct pool_logins *logins, const struct pool_login *login);
-// Bit mask of the pools that the login must not use now: those that have lost its work and, for a
-// guest, those that pay an account.
+// True if the login belongs to the owner's port, but its address must not use the fixed user.
+bool pool_login_is_barred(const struct pool_logins *logins, const struct pool_login *login);
+// True if the node's own jobs are now better for the login than those of a pool with this flaw.
+bool pool_login_minds(const struct pool_logins *logins, const struct pool_login *login,
+                      enum flaw_kind kind);
+// Bit masks of the pools in which the login has found a flaw.
+struct flawed_pools {
+    uint32_t closed;   // it minds the flaw, and must not try the pool again yet
+    uint32_t bearable; // it uses the pool if no other one works
+};
+struct flawed_pools pool_login_flawed(const struct pool_logins *logins,
+                                      const struct pool_login *login);
+// Bit mask of the pools that the login must not use now: those that have lost its work, those that
+// are closed for a flaw, and those that would pay another person's account.
 uint32_t pool_login_forbidden(const struct pool_logins *logins, const struct pool_login *login);
 // The login that probes the pools asks on behalf of all miners, so it accepts any terms.
 struct pool_needs pool_login_needs(const struct pool_logins *logins,
@@ -153,7 +182,10 @@ void pool_logins_store_room(struct pool_logins *logins, size_t room);
 // The login avoids the pool for two minutes, and for as long as it is suspended.
 void pool_login_refuse(struct pool_login *login, size_t pool, struct now now);
 void pool_login_delay(struct pool_login *login, size_t pool, struct mono_time until);
-// The number of the first login of the owner's miners; the count if there is none.
+// Finds whether a further connection of the login leaves the reserve of open files alone.
+// FILES_PROMISED: that depends on the connections that are under way.
+enum spare_files pool_logins_find_files(struct pool_logins *logins, const struct pool_login *login);
+// The number of the first login that is neither a guest's nor barred; the count if there is none.
 size_t pool_logins_find_owner(const struct pool_logins *logins);
 
 // pool_connection.c
@@ -166,9 +198,12 @@ void pool_connection_drop(struct pool_connection *connection);
 // Drops a connection whose terms do not suit these needs of its login, and then returns false.
 bool pool_connection_check_terms(struct pool_connection *connection,
                                  const struct stratum_needs *needs, uint32_t rolled);
+// Drops a connection whose jobs have a flaw that its login minds, and then returns false.
+bool pool_connection_check_flaws(struct pool_connection *connection);
 // True if the pool should pay the login's address, and no job of the connection has done so.
 bool pool_connection_lacks_payment(const struct pool_connection *connection);
-// True if the login's miners have an address on the auxiliary chain that the pool has not received.
+// True if the login's miners have an address on the auxiliary chain, and the pool has not received
+// it or does not mine that chain.
 bool pool_connection_lacks_aux(const struct pool_connection *connection);
 // A test needs a user name, and borrows that of the first login which the pool has not refused.
 void pool_connection_open_test(struct pool_logins *logins, const struct pool_route *route);

@@ -12,6 +12,7 @@
 // Invariants:
 // - The miners of a login are paid in the same way, and the same pools suit them.
 // - A guest logs in under its own names, and only at pools that pay addresses.
+// - A fixed user serves only the addresses of payees.h. Others keep all else of the owner's port.
 // - Miners share a login only if they have its credentials or its payout address.
 #include "node/mining/upstream/upstreams.h"
 #include <math.h>
@@ -46,6 +47,8 @@ struct upstreams *upstreams_new(const struct upstreams_options *options, upstrea
     struct upstreams *upstreams = memory_new(1, sizeof(*upstreams));
     upstreams->options = *options;
     upstreams->pools.warnings.log = options->env->log;
+    upstreams->pools.payees = (struct payees){.chain = options->chain, .store = options->store};
+    payees_configure(&upstreams->pools.payees, options->config);
     pool_list_read(&upstreams->pools, options->config, now_of(upstreams));
     upstreams->logins = pool_logins_new(&upstreams->options, &upstreams->pools, &upstreams->shares,
                                         changed, context);
@@ -57,6 +60,11 @@ void upstreams_load(struct upstreams *upstreams)
     pool_logins_load(upstreams->logins);
 }
 
+bool upstreams_load_payees(struct upstreams *upstreams, const struct miner_book *book)
+{
+    return payees_load(&upstreams->pools.payees, book, now_of(upstreams));
+}
+
 void upstreams_free(struct upstreams *upstreams)
 {
     if (upstreams == nullptr)
@@ -64,6 +72,7 @@ void upstreams_free(struct upstreams *upstreams)
     // The miners return to the own feed, and must get no job there.
     stratum_hold(upstreams->options.stratum, "stopping", now_of(upstreams));
     pool_logins_free(upstreams->logins);
+    payees_clear(&upstreams->pools.payees);
     free(upstreams);
 }
 
@@ -74,7 +83,8 @@ bool upstreams_is_configured(const struct upstreams *upstreams)
 
 bool upstreams_configure(struct upstreams *upstreams, const struct config *config)
 {
-    if (pool_list_matches(&upstreams->pools, config))
+    if (!payees_configure(&upstreams->pools.payees, config) &&
+        pool_list_matches(&upstreams->pools, config))
         return false;
     // Miners that shared a login may now need different ones.
     pool_logins_remove_all(upstreams->logins);
@@ -98,9 +108,16 @@ void upstreams_set_probing(struct upstreams *upstreams, bool is_probing)
     pool_logins_set_probing(upstreams->logins, is_probing);
 }
 
-void upstreams_set_aux_jobs(struct upstreams *upstreams, bool has_aux_jobs)
+void upstreams_set_rivals(struct upstreams *upstreams, const struct upstreams_rivals *rivals)
 {
-    pool_logins_set_aux_jobs(upstreams->logins, has_aux_jobs);
+    pool_logins_set_rivals(upstreams->logins, rivals);
+}
+
+void upstreams_note_share(struct upstreams *upstreams, const struct script *payout)
+{
+    if (payees_note_share(&upstreams->pools.payees, payout, now_of(upstreams)) &&
+        upstreams_has_fixed_user(upstreams))
+        pool_logins_wake(upstreams->logins);
 }
 
 static enum stratum_group group_of(const struct stratum_session_view *miner)
@@ -133,6 +150,13 @@ static bool has_own_name(const struct upstreams *upstreams, const struct login_p
     return upstreams->pools.names_workers && !wanted->is_guest && !upstreams->pools.has_own_pool;
 }
 
+// True if miners of these two addresses may share a login. Each other node of the own pool credits
+// the address of the login, and a fixed user may stop serving an address that it serves on trial.
+static bool may_mix(const struct pool_list *pools, const struct script *a, const struct script *b)
+{
+    return !pools->has_own_pool && payees_has(&pools->payees, a) && payees_has(&pools->payees, b);
+}
+
 // The number of a login that the miner can share: one with its credentials, or one of its address
 // if there are many. The count of logins if it needs one of its own.
 static size_t find_shared(const struct upstreams *upstreams, struct channel_id miner,
@@ -144,9 +168,10 @@ static size_t find_shared(const struct upstreams *upstreams, struct channel_id m
         const struct login_profile *profile = pool_logins_profile(upstreams->logins, i);
         of_owner += profile->is_guest ? 0 : 1;
         bool is_same_address = script_equal(&profile->payout, &wanted->payout);
-        bool is_same = strcmp(profile->credentials.user, wanted->credentials.user) == 0 &&
-                       strcmp(profile->credentials.password, wanted->credentials.password) == 0 &&
-                       (is_same_address || !upstreams->pools.has_own_pool);
+        bool is_same =
+            strcmp(profile->credentials.user, wanted->credentials.user) == 0 &&
+            strcmp(profile->credentials.password, wanted->credentials.password) == 0 &&
+            (is_same_address || may_mix(&upstreams->pools, &profile->payout, &wanted->payout));
         if (!(is_same || is_same_address) || !is_alike(profile, wanted))
             continue;
         struct login_view login = pool_logins_view(upstreams->logins, i);
@@ -178,6 +203,8 @@ static bool log_in(struct upstreams *upstreams, const struct stratum_session_vie
     // Even beside {address}, the owner's patterns may name a payee, such as an address in doge=.
     credentials_write(miner->is_guest ? nullptr : &upstreams->pools.patterns, &wanted.miner,
                       &wanted.credentials);
+    if (!miner->is_guest && upstreams_has_fixed_user(upstreams))
+        payees_note_login(&upstreams->pools.payees, miner->payout, now_of(upstreams));
     size_t number = find_shared(upstreams, miner->channel, &wanted);
     if (number == pool_logins_count(logins)) {
         if (!pool_logins_add(logins, &wanted))
@@ -307,7 +334,7 @@ size_t upstreams_count_idle(const struct upstreams *upstreams, enum stratum_grou
     size_t count = 0;
     for (size_t i = 0; i < pool_logins_count(upstreams->logins); i++) {
         struct login_view login = pool_logins_view(upstreams->logins, i);
-        if (moves_with(&login, group) && login.is_idle &&
+        if (moves_with(&login, group) && login.is_idle && !login.is_barred &&
             !pool_logins_profile(upstreams->logins, i)->is_guest)
             count += login.miners;
     }
@@ -345,6 +372,21 @@ bool upstreams_is_full(const struct upstreams *upstreams)
     return !mono_is_due(upstreams->full_until, now_of(upstreams));
 }
 
+bool upstreams_lack_files(const struct upstreams *upstreams)
+{
+    return pool_logins_lack_files(upstreams->logins);
+}
+
+bool upstreams_has_fixed_user(const struct upstreams *upstreams)
+{
+    return pool_list_has_fixed_user(&upstreams->pools);
+}
+
+bool upstreams_bars(const struct upstreams *upstreams, const struct script *payout)
+{
+    return pool_list_bars(&upstreams->pools, payout, now_of(upstreams));
+}
+
 bool upstreams_lack_proof(const struct upstreams *upstreams)
 {
     for (size_t i = 0; i < upstreams->pools.count; i++) {
@@ -371,20 +413,24 @@ struct upstreams_view upstreams_view(const struct upstreams *upstreams)
     const struct pool_list *pools = &upstreams->pools;
     struct now now = now_of(upstreams);
     struct login_doubts doubts[CONFIG_LIST_MAX] = {{.shares_name = false}};
-    struct upstreams_view view = {.shares = upstreams->shares, .pools_count = pools->count};
+    struct upstreams_view view = {.shares = upstreams->shares,
+                                  .pools_count = pools->count,
+                                  .has_unpaid = pool_logins_has_unpaid_diverted(upstreams->logins)};
     for (size_t i = 0; i < pool_logins_count(upstreams->logins); i++) {
         struct login_view login = pool_logins_view(upstreams->logins, i);
         view.group_miners[login.group] += login.yields || login.is_diverted ? 0 : login.miners;
         bool is_owners = !pool_logins_profile(upstreams->logins, i)->is_guest;
         view.is_yielding |= is_owners && login.yields && login.miners > 0;
         view.is_owner_refused |= is_owners && login.is_refused;
+        view.has_unpaid |= is_owners && login.miners > 0 && login.flaw == FLAW_UNPAID;
+        view.has_unmarked |= is_owners && login.miners > 0 && login.flaw == FLAW_UNMARKED;
         view.unsuited += is_owners && login.is_unsuited ? login.miners : 0;
         view.without_aux += is_owners && login.lacks_aux ? login.miners : 0;
         if (is_owners && login.has_work) {
             doubts[login.pool].shares_name |= login.doubts.shares_name;
             doubts[login.pool].lacks_payment |= login.doubts.lacks_payment;
         }
-        view.is_refusing = view.is_refusing || login.is_refused;
+        view.is_refusing = view.is_refusing || login.has_met_pool;
         view.is_serving = view.is_serving || login.is_served;
         view.is_waiting = view.is_waiting || !login.has_work;
     }

@@ -17,6 +17,7 @@
 #include "stratum/stratum.h"
 
 struct efficiency_tally;
+struct miner_book;
 struct upstreams;
 
 struct upstreams_options {
@@ -44,11 +45,14 @@ struct upstreams *upstreams_new(const struct upstreams_options *options, upstrea
                                 void *context);
 // Loads the extranonce2 size that the pool offered last. Call it before miners connect.
 void upstreams_load(struct upstreams *upstreams);
+// As payees_load. Call it before the loop runs.
+bool upstreams_load_payees(struct upstreams *upstreams, const struct miner_book *book);
 // Ends all connections at once. Call it just before stratum_free. Accepts nullptr.
 void upstreams_free(struct upstreams *upstreams);
 // False if the configuration names no pool: there is no fall-back.
 bool upstreams_is_configured(const struct upstreams *upstreams);
-// Returns true if pools or credentials have changed. All miners are then back on the own feed.
+// Returns true if pools, credentials or their addresses have changed. All miners are then back on
+// the own feed.
 bool upstreams_configure(struct upstreams *upstreams, const struct config *config);
 // From the next upstreams_configure on, the entry "pool" is left out.
 void upstreams_skip_own_pool(struct upstreams *upstreams, bool is_skipped);
@@ -76,9 +80,9 @@ void upstreams_take_miners(struct upstreams *upstreams, enum stratum_group group
 size_t upstreams_return_miners(struct upstreams *upstreams, enum stratum_group group, size_t most,
                                bool only_unserved);
 // The number of the owner's miners that have had no work from any pool for a minute, or that have
-// none while all pools are suspended.
+// none while all pools are suspended. Barred addresses do not count.
 size_t upstreams_count_idle(const struct upstreams *upstreams, enum stratum_group group);
-// Disconnects those miners, and equally idle guests, so that they fail over.
+// Disconnects those miners, and all others that are as idle, so that they fail over.
 void upstreams_disconnect_idle(struct upstreams *upstreams, enum stratum_group group);
 
 enum upstreams_use {
@@ -88,9 +92,19 @@ enum upstreams_use {
 };
 void upstreams_set_use(struct upstreams *upstreams, enum stratum_group group,
                        enum upstreams_use use);
-// While the node has jobs of both coins, a refused login keeps its address on the auxiliary chain.
-// Logins that have dropped it connect again with it.
-void upstreams_set_aux_jobs(struct upstreams *upstreams, bool has_aux_jobs);
+// What a pool competes with. Jobs that may build on an old block count as none.
+struct upstreams_rivals {
+    bool has_jobs[STRATUM_GROUPS_COUNT]; // of the node, for the miners of a group
+    // The node has jobs of both coins. A login then leaves a pool without merged mining, and keeps
+    // its address on the auxiliary chain. Logins that have dropped it connect again with it.
+    bool has_aux_jobs;
+    // The owner has chosen a user or a split. Otherwise a pool whose blocks do not pay a miner
+    // serves it only while the node has no jobs.
+    bool is_pool_chosen;
+};
+void upstreams_set_rivals(struct upstreams *upstreams, const struct upstreams_rivals *rivals);
+// The node has accepted a share at the owner's port. Does not call the engine.
+void upstreams_note_share(struct upstreams *upstreams, const struct script *payout);
 // While this is set, one login stays without miners, to find out when a pool works again.
 void upstreams_set_probing(struct upstreams *upstreams, bool is_probing);
 
@@ -120,8 +134,10 @@ struct upstreams_view {
     size_t unsuited;    // the owner's miners that stay with the node because no pool suits them
     size_t without_aux; // the owner's miners at a pool that lacks their auxiliary address
     bool is_yielding;   // a miner of the owner has the node's own jobs, because no pool serves it
-    bool is_refusing;   // a login has no work, and a pool has refused its user name lately
-    bool is_owner_refused; // such a login belongs to the owner's miners
+    bool has_unpaid;    // a miner of the owner has no pool because of FLAW_UNPAID
+    bool has_unmarked;  // likewise, because of FLAW_UNMARKED
+    bool is_refusing;   // a pool has lately refused a login, or sent it jobs with a flaw
+    bool is_owner_refused; // a login of the owner's miners has no work because it was refused
     bool is_serving;       // a login has work, or has had some a moment ago
     bool is_waiting;       // a login has no connection with work
     struct upstreams_shares shares;
@@ -136,6 +152,11 @@ bool upstreams_is_own_pool(const struct upstreams *upstreams);
 bool upstreams_lack_proof(const struct upstreams *upstreams);
 // True if one of the owner's miners was lately disconnected because no further login is allowed.
 bool upstreams_is_full(const struct upstreams *upstreams);
+// True if one of the owner's miners has lately had no pool because the node lacks open files.
+bool upstreams_lack_files(const struct upstreams *upstreams);
+// As pool_list_has_fixed_user and pool_list_bars.
+bool upstreams_has_fixed_user(const struct upstreams *upstreams);
+bool upstreams_bars(const struct upstreams *upstreams, const struct script *payout);
 // The URL of the pool that a miner works for; nullptr if there is none.
 const char *upstreams_url_of(const struct upstreams *upstreams,
                              const struct stratum_session_view *miner);

@@ -64,6 +64,20 @@ void warnings_payment(struct pool_warnings *pool, const char *user)
               LOG_TEXT("what_to_do", "check that this pool pays the addresses of its users later"));
 }
 
+void warnings_flaw(struct pool_warnings *pool, const char *user, enum flaw_kind kind,
+                   struct now now)
+{
+    bool is_unpaid = kind == FLAW_UNPAID;
+    if (log_take_turn(&pool->flaw_log_again_at, now))
+        log_event(pool->all->log, LOG_WARN, "upstream",
+                  "fall-back pool is not used while the node has jobs", LOG_TEXT("pool", pool->url),
+                  LOG_TEXT("user", user),
+                  LOG_TEXT("reason", is_unpaid ? "its blocks do not pay the miner's address"
+                                               : "its jobs lack merged mining"),
+                  LOG_TEXT("what_to_do", is_unpaid ? "set upstream-user"
+                                                   : "list a further pool in upstream-url"));
+}
+
 void warnings_options(struct pool_warnings *pool, const char *user,
                       const struct credentials_miner *miner, enum passed_options passed)
 {
@@ -92,6 +106,13 @@ void warnings_login_left(struct pool_warnings *pool, const char *user, const cha
 const char *warnings_loss_text(const struct pool_warnings *pool, struct now now)
 {
     return mono_is_due(pool->loss_until, now) ? "" : pool->loss.text;
+}
+
+void warnings_files(struct warnings *all)
+{
+    log_event(all->log, LOG_ERROR, "upstream",
+              "too many open files, some miners get no fall-back pool",
+              LOG_TEXT("what_to_do", "raise the limit (ulimit -n, LimitNOFILE=)"));
 }
 
 void warnings_shared_name(struct warnings *all, const char *user, size_t limit)

@@ -22,8 +22,17 @@ void warnings_rejected(struct warnings *all, const char *reason, struct now now)
 // A failed connection to this address has lost shares. `total` counts those of all connections.
 void warnings_lost(struct warnings *all, const struct pool_url *url, uint64_t total,
                    struct now now);
+// The node lacks files for a connection.
+void warnings_files(struct warnings *all);
 // A worker that should have this user name has to share another worker's name.
 void warnings_shared_name(struct warnings *all, const char *user, size_t limit);
+
+// A sign in a pool's jobs that it may not pay a miner in full.
+enum flaw_kind {
+    FLAW_NONE,
+    FLAW_UNPAID,   // the coinbase lacks the miner's address, and the owner has chosen no user
+    FLAW_UNMARKED, // the coinbase has lacked the mark of merged mining for two minutes
+};
 
 // The warnings about one pool. The caller sets the two pointers; the other members start zeroed.
 struct pool_warnings {
@@ -31,7 +40,7 @@ struct pool_warnings {
     const char *url;      // as configured
     struct error failure; // the last one; the caller clears it when the pool works again
     struct error terms;   // why the pool's terms do not suit a miner
-    struct mono_time terms_until, terms_log_again_at;
+    struct mono_time terms_until, terms_log_again_at, flaw_log_again_at;
     struct error loss; // why a login has left the pool, which serves others
     struct mono_time loss_until;
     bool is_payment_logged;
@@ -46,6 +55,9 @@ void warnings_terms(struct pool_warnings *pool, const char *user, enum stratum_l
                     const char *reason, struct now now);
 // The pool's coinbase does not pay the address of this user.
 void warnings_payment(struct pool_warnings *pool, const char *user);
+// The miners of this user leave the pool for the node's own jobs, or for the next pool.
+void warnings_flaw(struct pool_warnings *pool, const char *user, enum flaw_kind kind,
+                   struct now now);
 // The pool has accepted this user only with fewer options than the miner has.
 void warnings_options(struct pool_warnings *pool, const char *user,
                       const struct credentials_miner *miner, enum passed_options passed);

@@ -29,6 +29,8 @@
     X(UPSTREAM_REJECTS, upstream_rejects)                                                          \
     X(UPSTREAM_UNSUITED, upstream_unsuited)                                                        \
     X(UPSTREAM_NO_AUX, upstream_no_aux)                                                            \
+    X(UPSTREAM_UNPAID, upstream_unpaid)                                                            \
+    X(UPSTREAM_BARRED, upstream_barred)                                                            \
     X(UPSTREAM, upstream)                                                                          \
     X(SPLIT, split)                                                                                \
     X(SOLO, solo)                                                                                  \

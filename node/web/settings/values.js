@@ -7,6 +7,11 @@ export function valueOf(config, key) {
     return config.values.find(({ name }) => name === key)?.value ?? '';
 }
 
+/** @param {Api['Config']} config @param {string} key */
+export function sourceOf(config, key) {
+    return config.values.find(({ name }) => name === key)?.source ?? 'default';
+}
+
 /** @param {Api['Config']} config */
 export function hasProxy(config) {
     return valueOf(config, 'proxy') !== '';

@@ -135,7 +135,8 @@ class Site {
             ...daemon.flags, notify: site.receiver.url,
             ...(aux && { 'aux-daemon': site.relay.url, ...aux.flags }),
             // By default, miners return five minutes after the own work.
-            ...(hasFallBack && { 'upstream-url': site.fallBack.url, 'upstream-back': 5 }) });
+            ...(hasFallBack && { 'upstream-url': site.fallBack.url, 'upstream-back': 5,
+                                 'upstream-user': '{address}.{worker}' }) });
         await site.node.start();
         await waitFor('work for the auxiliary chain', WAIT_S, async () =>
             aux === null || (await site.node.ask('status')).job.aux);

@@ -442,6 +442,11 @@ void net_listener_close(struct net_listener *listener)
     release_listener(listener);
 }
 
+bool net_has_spare_files(const struct net_loop *loop, size_t, bool)
+{
+    return !loop->lacks_descriptors;
+}
+
 size_t net_backlog_max(void)
 {
     return 65535;

@@ -25,14 +25,21 @@ static enum finding find_refused(struct problem_search *search)
     const struct config *config = search->view->config;
     struct stratum_totals totals = view_stratum_totals(search->view);
     bool is_of_address = totals.refusing == STRATUM_REFUSED_ADDRESS;
-    if (totals.refusing == STRATUM_CONNECTED)
+    bool starves_logins = upstreams_lack_files(feeds_upstreams(search->mining->miners.feeds));
+    if (totals.refusing == STRATUM_CONNECTED && !starves_logins)
         return find_full_logins(search,
                                 totals.admitting_ms < VIEW_REFUSAL_LASTS_MS && !totals.has_refused);
+    // Logins starve during another problem, whose notification would leave out this advice.
     const struct view_problem problem = {.is_error = true,
-                                         .may_be_stranger = !totals.is_refusing_nearby};
-    if (totals.refusing == STRATUM_REFUSED_FILES) {
-        write_text(&search->text,
-                   "The node refuses miners. It has reached its limit of open files.");
+                                         .is_urgent = starves_logins,
+                                         .may_be_stranger =
+                                             !totals.is_refusing_nearby &&
+                                             !(starves_logins && view_has_miners(search->view))};
+    if (totals.refusing == STRATUM_REFUSED_FILES || starves_logins) {
+        write_text(&search->text, starves_logins
+                                      ? "The node cannot connect some miners to a fall-back pool."
+                                      : "The node refuses miners.");
+        write_text(&search->text, " It has reached its limit of open files.");
         write_text(&search->advice,
                    "Raise that limit (ulimit -n, LimitNOFILE=), and restart the node.");
         return problem_add(search, problem);

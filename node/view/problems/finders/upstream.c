@@ -1,4 +1,5 @@
 // The problems of fall-back pools.
+#include "node/coin/address.h"
 #include "node/view/work/choice.h"
 #include "node/view/miners/own_miners.h"
 #include "node/view/problems/search.h"
@@ -32,10 +33,24 @@ static enum finding find_failing_old_pool(struct problem_search *search)
                                              .may_be_stranger = !view_has_miners(search->view)});
 }
 
+// Such a pool counts as one that refuses the miner's Dogecoin address.
+static enum finding find_unmarked(struct problem_search *search)
+{
+    if (!search->feeds.has_unmarked)
+        return find_failing_old_pool(search);
+    write_text(&search->text, "A fall-back pool does not mine Dogecoin.");
+    write_text(&search->advice,
+               "Miners with a Dogecoin address get this node's jobs until it does. If it lasts, "
+               "choose a pool that pays Dogecoin (upstream-url).");
+    return problem_add(search,
+                       (struct view_problem){.idles_miner = view_is_mining_solo(search->view),
+                                             .may_be_stranger = !view_has_miners(search->view)});
+}
+
 static enum finding find_refused_name(struct problem_search *search)
 {
     if (!search->feeds.is_name_refused)
-        return find_failing_old_pool(search);
+        return find_unmarked(search);
     write_text(&search->text, "A fall-back pool refuses the user name of a miner.");
     struct view_upstream upstream;
     write_text(&search->advice, "That miner earns nothing there. ");
@@ -101,14 +116,13 @@ static enum finding find_missing_aux(struct problem_search *search)
     size_t count = search->feeds.without_aux;
     if (count == 0)
         return problem_absent_unless(may_lack_pool(search) || problem_may_lack_service(search));
-    write_format(
-        &search->text,
-        "%zu %s at a fall-back pool without %s Dogecoin address, and may earn no Dogecoin there.",
-        count, count == 1 ? "miner works" : "miners work", count == 1 ? "its" : "their");
-    write_text(&search->advice,
-               "That pool refuses doge=, or the configured password lacks {doge}. Enter the "
-               "password in the form that the pool expects (upstream-password), or choose a pool "
-               "that pays Dogecoin (upstream-url).");
+    write_format(&search->text, "%zu %s at a fall-back pool, and may earn no Dogecoin there.",
+                 count, count == 1 ? "miner works" : "miners work");
+    write_text(
+        &search->advice,
+        "That pool refuses doge= or does not mine Dogecoin, or the configured password lacks "
+        "{doge}. Enter the password in the form that the pool expects (upstream-password), or "
+        "choose a pool that pays Dogecoin (upstream-url).");
     return problem_add(
         search,
         (struct view_problem){.is_error = true, .may_be_stranger = !view_has_miners(search->view)});
@@ -116,6 +130,87 @@ static enum finding find_missing_aux(struct problem_search *search)
 
 PROBLEM_ROW(upstream_no_aux, "A fall-back pool gets no Dogecoin address",
             "No miner works without its Dogecoin address", SUBJECT_OWN, .find = find_missing_aux,
+            .cost = COST_DIRECT, .action = CHECK_POOLS, .health = HEALTH_OMITS);
+
+static enum finding find_unpaid(struct problem_search *search)
+{
+    const struct config *config = search->view->config;
+    if (config_has_upstream_user(config) || config->upstream_share > 0)
+        return FINDING_ABSENT;
+    if (!search->feeds.has_unpaid)
+        return problem_absent_unless(may_lack_pool(search) || problem_may_lack_service(search));
+    write_text(&search->text, "A fall-back pool is not used, because its blocks do not pay the "
+                              "miner's address and you have chosen no user.");
+    write_text(
+        &search->advice,
+        "Miners work there only while this node has no jobs. Enter your account at that pool "
+        "(upstream-user). If it pays addresses later, choose each miner's own address "
+        "(upstream-user = {address}.{worker}).");
+    return problem_add(search, (struct view_problem){});
+}
+
+PROBLEM_ROW(upstream_unpaid, "A fall-back pool may not pay you",
+            "No miner avoids a fall-back pool any more", SUBJECT_OWN, .find = find_unpaid,
+            .action = CHECK_POOLS, .health = HEALTH_OMITS);
+
+#define BARRED_NAMED_MAX 3
+
+struct barred_addresses {
+    const struct upstreams *upstreams;
+    struct wall_time inactive_until;
+    struct script named[BARRED_NAMED_MAX];
+    size_t count;
+    bool has_inactive;
+};
+
+static void see_address(void *context, const struct miner_view *miner)
+{
+    struct barred_addresses *barred = context;
+    if (miner->is_guest || !upstreams_bars(barred->upstreams, &miner->payout))
+        return;
+    if (miner->connections == 0 && miner->seen_at.ms < barred->inactive_until.ms &&
+        miner->figures.share_at.ms < barred->inactive_until.ms) {
+        barred->has_inactive = true;
+        return;
+    }
+    if (barred->count < BARRED_NAMED_MAX)
+        barred->named[barred->count] = miner->payout;
+    barred->count++;
+}
+
+// The owner learns of such an address before its miner needs the pool.
+static enum finding find_barred(struct problem_search *search)
+{
+    struct now now = view_now(search->view);
+    struct barred_addresses barred = {.upstreams = feeds_upstreams(search->mining->miners.feeds),
+                                      .inactive_until = {now.wall.ms - WORKER_INACTIVE_MS}};
+    if (upstreams_has_fixed_user(barred.upstreams))
+        miner_book_each(search->view->books->miner_book, now, see_address, &barred);
+    if (barred.count == 0)
+        return problem_absent_unless(barred.has_inactive &&
+                                     problem_is_early(search, STRATUM_UNSERVED_MS));
+    write_text(&search->text, "Your fall-back user does not serve the miners of ");
+    for (size_t i = 0; i < barred.count && i < BARRED_NAMED_MAX; i++) {
+        char address[ADDRESS_SIZE_MAX] = "";
+        address_encode(search->view->pool->chain, &barred.named[i], address);
+        write_format(&search->text, "%s%s", i > 0 ? ", " : "", address);
+    }
+    if (barred.count > BARRED_NAMED_MAX)
+        write_format(&search->text, " and %zu more", barred.count - BARRED_NAMED_MAX);
+    write_text(
+        &search->advice,
+        "The fall-back pool would pay you for their work. They get this node's jobs instead, "
+        "or are disconnected while it has none. If they may mine for you, add each address or "
+        "allow all (upstream-allow). Otherwise give them a backup pool.");
+    return problem_add(search,
+                       (struct view_problem){
+                           .affected = barred.count,
+                           .idles_miner = search->mining->work.plan.jobs == WORK_JOBS_NONE,
+                           .may_be_stranger = view_turned_away(search->view).nearby.unserved == 0});
+}
+
+PROBLEM_ROW(upstream_barred, "An address has no fall-back pool",
+            "Your fall-back user serves all addresses", SUBJECT_OWN, .find = find_barred,
             .cost = COST_DIRECT, .action = CHECK_POOLS, .health = HEALTH_OMITS);
 
 static enum finding find_upstream(struct problem_search *search)

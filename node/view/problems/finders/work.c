@@ -83,9 +83,13 @@ static enum finding find_unserved(struct problem_search *search)
     write_text(&search->text, count == 1
                                   ? "A miner was sent away without work. It earns nothing here."
                                   : "Miners were sent away without work. They earn nothing here.");
-    write_text(&search->advice,
-               "Solve the node's other problems, or add a fall-back pool that suits each miner "
-               "(upstream-url). The Workers page (\"shoal miners\") or the log has the reason.");
+    if (upstreams_lack_files(feeds_upstreams(search->mining->miners.feeds)))
+        write_text(&search->advice, "Raise the node's limit of open files.");
+    else
+        write_text(
+            &search->advice,
+            "Solve the node's other problems, or add a fall-back pool that suits each miner "
+            "(upstream-url). The Workers page (\"shoal miners\") or the log has the reason.");
     return problem_add(
         search,
         (struct view_problem){.is_error = true, .may_be_stranger = miners.nearby.unserved == 0});

@@ -8,7 +8,7 @@ import { needsLender, templates } from './loans.js';
 import { odds, pool, seeds } from './pool.js';
 import { proxy } from './proxy.js';
 import { publicNode } from './public.js';
-import { PASSWORD, hasProxy, lines, valueOf } from '../values.js';
+import { PASSWORD, hasProxy, lines, sourceOf, valueOf } from '../values.js';
 
 /** @typedef {import('../form.js').CardState} CardState */
 /** @typedef {import('../../setup/state.js').Start} Start */
@@ -142,7 +142,7 @@ function oldPoolState(start, { has_pool: hasPool }) {
         labels: { urls: 'Pool host or URL', user: 'User', password: 'Password (optional)' },
         hints: { has_pool: hasPool === '0' ? without :
                      'Copy these from your miner’s settings, even if they are for another coin.',
-                 user: 'It must be yours: the pool pays this user for all your miners.' } };
+                 user: 'It must be yours: the pool pays this user for your miners.' } };
 }
 
 const MINERS_USER = '{address}.{worker}';
@@ -157,6 +157,8 @@ const fallBack = {
              { name: 'payee', label: 'Who is paid there', type: 'choice' },
              { key: 'upstream-user', name: 'user', id: 'upstream-user',
                label: 'User name at these pools' },
+             { key: 'upstream-allow', name: 'allow', id: 'upstream-allow', type: 'lines',
+               label: 'Further payout addresses that may mine for this user' },
              { key: 'upstream-password', name: 'password', id: 'upstream-password', label: 'Password',
                ...PASSWORD },
              { key: 'upstream-password', name: 'no_password', type: 'switch',
@@ -166,23 +168,29 @@ const fallBack = {
         const urls = valueOf(config, 'upstream-url');
         const user = valueOf(config, 'upstream-user');
         const share = valueOf(config, 'upstream-share');
-        // The node cannot tell whether a pool needs an account, so the first one has no default.
-        const asks = user === MINERS_USER && ['', 'pool'].includes(urls) &&
+        // The node cannot tell whether a pool needs an account, so the user has no default.
+        const isChosen = !['', 'pool'].includes(urls) &&
+            (share !== '0' || sourceOf(config, 'upstream-user') !== 'default');
+        const asks = user === MINERS_USER && !isChosen &&
             !settings.locked.some(({ key }) => key === 'upstream-user');
         const hasPassword = valueOf(config, 'upstream-password') !== '';
         const payee = { payee: 'user', ...(typed.payee === 'miner' ? {} : { user: '' }) };
+        const allow = valueOf(config, 'upstream-allow');
+        const isFixed = !user.startsWith('{address}');
         return {
             title: 'Fall-back pools', note: urls === '' ? 'none' : String(urls.split(', ').length),
             lead: 'While the node has no work of its own, its miners work for ' +
                 (urls === '' ? 'a fall-back pool. None is set.' : `${urls}, as the user ${user}.`) +
                 (share === '0' ? '' : ` Otherwise they do so for ${share} % of their time.`),
             values: { urls: lines(urls), ...(asks ? payee : { user }), password: '', share,
+                      ...(isFixed || allow !== '' ? { allow: lines(allow) } : {}),
                       ...(hasPassword ? { no_password: '0' } : {}) },
             options: { payee: [{ value: 'user', words: 'My account or address' },
                                { value: 'miner', words: 'Each miner’s own address' }] },
             hints: {
                 urls: 'For example stratum+tcp://solo.example.org:3333. The first is preferred.',
                 user: '{address} and {worker} stand for those of each miner.',
+                allow: 'One in each line, or the word all. The pool pays this user for their work.',
                 share: 'With 90, the first working pool pays for 90 % of the work, and this pool ' +
                     'gets the rest. 0: no split.',
                 password: hasPassword ? 'Empty keeps the stored password.' : 'Most pools need none.' } };

@@ -161,6 +161,13 @@ UNIT_TEST(user_at_fall_back_pools_is_checked, set_up, tear_down)
     assert_says(fixture, "only {address}, {worker}, {doge} and {options} are replaced");
     assert_false(READ(fixture, REQUIRED, "--upstream-user", ""));
     assert_says(fixture, "upstream-user: empty");
+    assert_true(READ(
+        fixture, REQUIRED, "--upstream-allow",
+        "bc1qw508d6qejxtdg4y5r3zarvary0c5xw7kv8f3t4 qpm2qsznhks23z7629mms6s4cwef74vcwvy22gdx6a"));
+    assert_int_equal(fixture->config.upstream_allow.count, 2);
+    assert_false(
+        READ(fixture, REQUIRED, "--upstream-allow", "bc1qw508d6qejxtdg4y5r3zarvary0c5xw7kv8f3t5"));
+    assert_says(fixture, "upstream-allow: ");
     assert_true(READ(fixture, REQUIRED, "--upstream-password", "a{7}{,doge={doge},{options}"));
     assert_false(READ(fixture, REQUIRED, "--upstream-password", "hunter2,{dodge}"));
     assert_says(fixture, "upstream-password: has unknown text in braces");

@@ -159,6 +159,7 @@ UNIT_TEST(factory_address_is_never_the_user_at_a_fall_back_pool, set_up, tear_do
     test_folder_remove(&folder);
     assert_true(is_read);
     assert_string_equal(fixture->config.upstream_user, "{address}.{worker}");
+    assert_false(config_has_upstream_user(&fixture->config));
     assert_int_equal(fixture->config.warnings.count, 1);
 }
 

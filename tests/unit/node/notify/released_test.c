@@ -99,8 +99,7 @@ UNIT_TEST(codes_of_problems_stay)
                    "work_wasted aux_work_wasted miner_unserved old_tips clocks_differ "
                    "blocks_only aux_blocks_only not_credited guests_not_credited "
                    "update_reminder notify store_repaired crashes upstream_unsuited device_hot "
-                   "upstream_no_aux "
-                   "device_locked ";
+                   "upstream_no_aux upstream_unpaid upstream_barred device_locked apart ";
     bool is_listed[PROBLEM_KINDS_COUNT][COINS_COUNT] = {{false}};
     enum coin coin;
     char *remainder = codes;

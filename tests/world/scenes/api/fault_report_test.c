@@ -76,6 +76,7 @@ static const char *const planted[] = {
     "stratum-device-override = zqoverride",
     "upstream-url = stratum+tcp://zqpool:3333",
     "upstream-user = 7770123.{worker}",
+    "upstream-allow = bc1qw508d6qejxtdg4y5r3zarvary0c5xw7kv8f3t4",
     "upstream-password = zqupstream",
     "http-listen = 0.0.0.0:18408",
     "http-host = homeassistant.local",

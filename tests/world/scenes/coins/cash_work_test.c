@@ -513,7 +513,9 @@ WORLD_TEST(early_daemon_gives_the_fall_back_pool_or_solo_jobs_and_no_loan)
     mine(&scene, 1);
     scene_start(&scene);
     struct shoal *site = loans_add_borrower(&scene, "site", scene.node);
-    shoal_configure(site, "daemon = %s\nupstream-url = other:3333\nlog-level = debug",
+    shoal_configure(site,
+                    "daemon = %s\nupstream-url = other:3333\nlog-level = debug\nupstream-user = "
+                    "{address}.{worker}",
                     coin_daemon_url(early));
     struct rig *rig = loans_start(&scene, site, "ben");
     coin_daemon_activate(early);

@@ -372,6 +372,19 @@ WORLD_TEST_V1(fall_back_pool_refuses_the_user_name, OWN_PROTOCOL)
     play_row(world, (struct cause){nullptr, true, FOREIGN_REFUSES, .retry_ms = RETRY_MS});
 }
 
+static void bar_address(struct home *home, bool is_on)
+{
+    shoal_configure(home->scene.node, "upstream-user = %s",
+                    owner_address(home->scene.world, "devchain", is_on ? "ben" : "ana"));
+    shoal_reload(home->scene.node);
+}
+
+WORLD_TEST_V1(fall_back_user_is_another_persons, OWN_PROTOCOL)
+{
+    play_row(world, (struct cause){bar_address, true, .retry_ms = LATE_RETRY_MS,
+                                   .is_only_at_start = true, .alert = "upstream_barred"});
+}
+
 static void play_suspension(struct world *world, enum foreign_fault fault)
 {
     play_row(world, (struct cause){fault == FOREIGN_CLOSES ? nullptr : keep_connections, true,

@@ -22,7 +22,9 @@ static struct stage prepare(struct world *world, const char *configuration, cons
                           .pool = foreign_pool_new(world, "other"),
                           .hook = inbox_new(world, "hook")};
     foreign_pool_settings(stage.pool)->password = "x";
+    foreign_pool_settings(stage.pool)->pow = POW_SCRYPT;
     world_home_host(world, "rigs");
+    shoal_configure(stage.scene.node, "upstream-user = {address}.{worker}");
     shoal_configure(stage.scene.node, "notify = http://hook/\nupstream-url = other:3333\n%s",
                     configuration);
     stage.rig = rig_new(
@@ -98,6 +100,7 @@ WORLD_TEST(miner_prefers_the_next_pool_that_accepts_its_dogecoin_address)
 {
     struct stage stage = prepare(world, ALONE "\nupstream-url = next:3333", nullptr);
     struct foreign_pool *next = foreign_pool_new(world, "next");
+    foreign_pool_settings(next)->pow = POW_SCRYPT;
     start(&stage);
     world_until(world, rig_works_on(stage.rig, foreign_pool_tip(next)), SECOND);
     coin_daemon_stop(stage.scene.daemon);

@@ -11,7 +11,8 @@
 static struct foreign_pool *add_fall_back(const struct scene *scene)
 {
     struct foreign_pool *other = foreign_pool_new(scene->world, "other");
-    shoal_configure(scene->node, "upstream-url = %s", foreign_pool_url(other));
+    shoal_configure(scene->node, "upstream-url = %s\nupstream-user = {address}.{worker}",
+                    foreign_pool_url(other));
     return other;
 }
 

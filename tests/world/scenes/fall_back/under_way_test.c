@@ -14,7 +14,8 @@ static struct outage prepare(struct world *world)
     struct outage outage = {.scene = scene_prepare(world),
                             .first = foreign_pool_new(world, "first"),
                             .second = foreign_pool_new(world, "second")};
-    shoal_configure(outage.scene.node, "upstream-url = %s\nupstream-url = %s",
+    shoal_configure(outage.scene.node,
+                    "upstream-url = %s\nupstream-url = %s\nupstream-user = {address}.{worker}",
                     foreign_pool_url(outage.first), foreign_pool_url(outage.second));
     scene_start(&outage.scene);
     return outage;

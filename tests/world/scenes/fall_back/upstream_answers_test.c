@@ -201,7 +201,7 @@ WORLD_TEST(login_whose_shares_are_rejected_leaves_the_pool_alone)
 // With an account, both miners use one connection to the pool.
 WORLD_TEST(login_stays_while_the_pool_accepts_most_of_its_shares)
 {
-    struct stage stage = begin(world, TWO_POOLS "\nupstream-user = account");
+    struct stage stage = begin(world, TWO_POOLS "\nupstream-user = account\nupstream-allow = all");
     struct rig *broken = add_miner(&stage, "ben.broken");
     for (int i = 0; i < 40; i++) {
         send_share(&stage, broken, true);

@@ -514,7 +514,8 @@ WORLD_TEST(configured_password_is_reloaded_and_never_shown)
     foreign_pool_stop(stage.second);
     stage.settings->habits.pays = nullptr;
     stage.settings->password = "swordfish,rig,doge=none";
-    shoal_configure(stage.node, "upstream-user = account\nupstream-password = hunter2");
+    shoal_configure(stage.node,
+                    "upstream-user = account\nupstream-allow = all\nupstream-password = hunter2");
     shoal_reload(stage.node);
     struct rig *ana = connect_plain(&stage);
     struct rig *ben = connect_rig(stage.node, (struct rig_options){.name = "ben.rig"});

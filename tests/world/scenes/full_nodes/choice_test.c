@@ -307,7 +307,9 @@ WORLD_TEST(auxiliary_daemon_that_is_behind_lends_nothing_and_loses_the_miners_of
 {
     struct foreign_pool *other = foreign_pool_new(world, "other");
     struct site site =
-        begin(scene_prepare_merged(world), "lend-templates = 1\nupstream-url = other:3333");
+        begin(scene_prepare_merged(world),
+              "lend-templates = 1\nupstream-url = other:3333\nupstream-user = {address}.{worker}");
+    foreign_pool_settings(other)->pow = POW_SCRYPT;
     struct rig *one_coin = start_one_coin_rig(site.node);
     struct shoal *borrower = loans_add_borrower(&site.scene, "borrower", site.node);
     loans_set_lending(site.scene.node, false);
@@ -430,7 +432,7 @@ WORLD_TEST(miner_of_both_coins_reconnects_only_once_for_a_short_extranonce)
     struct foreign_pool *other = foreign_pool_new(world, "other");
     struct scene scene = scene_prepare_merged(world);
     foreign_pool_settings(other)->extranonce2_size = 4;
-    shoal_configure(scene.node, "upstream-url = other:3333");
+    shoal_configure(scene.node, "upstream-url = other:3333\nupstream-user = {address}.{worker}");
     coin_daemon_stop(scene.aux_daemon);
     shoal_start(scene.node);
     world_advance(world, MINUTE);

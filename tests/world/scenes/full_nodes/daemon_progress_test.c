@@ -43,7 +43,8 @@ static struct site prepare(struct world *world, enum mined mined, enum spare spa
     site.first = mined == DOGECOIN ? site.scene.aux_daemon : site.scene.daemon;
     if (spare == FALL_BACK) {
         site.other = foreign_pool_new(world, "other");
-        shoal_configure(site.scene.node, "upstream-url = %s", foreign_pool_url(site.other));
+        shoal_configure(site.scene.node, "upstream-url = %s\nupstream-user = {address}.{worker}",
+                        foreign_pool_url(site.other));
     } else if (spare == SECOND_DAEMON) {
         const char *key = mined == DOGECOIN ? "aux-daemon" : "daemon";
         site.second = coin_daemon_new(world, "second", chains[mined]);

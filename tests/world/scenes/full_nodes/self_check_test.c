@@ -291,7 +291,8 @@ WORLD_TEST(miners_of_refused_work_move_to_the_fall_back_pool)
 {
     struct scene scene = scene_prepare(world);
     struct foreign_pool *other = foreign_pool_new(world, "other");
-    shoal_configure(scene.node, "upstream-url = %s", foreign_pool_url(other));
+    shoal_configure(scene.node, "upstream-url = %s\nupstream-user = {address}.{worker}",
+                    foreign_pool_url(other));
     overpay(&scene, scene.daemon);
     world_until(world, rig_works_on(scene.rig, foreign_pool_tip(other)), 5 * SECOND);
     coin_daemon_break(scene.daemon, FAULT_OFF, nullptr);

@@ -36,7 +36,8 @@ void home_add_pool(struct home *home)
     home->pool = foreign_pool_new(home->net.world, "fall-back");
     foreign_pool_settings(home->pool)->pow = home->net.pool.chain->pow;
     foreign_pool_settings(home->pool)->difficulty = 65536;
-    shoal_configure(home->node, "upstream-url = %s", foreign_pool_url(home->pool));
+    shoal_configure(home->node, "upstream-url = %s\nupstream-user = {address}.{worker}",
+                    foreign_pool_url(home->pool));
 }
 
 void home_start_daemon(struct home *home, enum coin coin)

@@ -53,7 +53,7 @@ static struct club found_club(struct world *world, struct state state)
         shoal_configure(club.own.node, "daemon =");
     shoal_configure(club.own.node, "notify = http://phone/");
     if (state.has_fall_back)
-        shoal_configure(club.own.node, "upstream-url = %s",
+        shoal_configure(club.own.node, "upstream-url = %s\nupstream-user = {address}.{worker}",
                         foreign_pool_url(foreign_pool_new(world, "other")));
     scene_start(&club.scene);
     scene_wake_pool(&club.scene);

@@ -101,7 +101,7 @@ WORLD_TEST(member_that_restarts_alone_prefers_its_fall_back_pool)
     struct club club = begin(world, "upnp = 0");
     struct foreign_pool *other = foreign_pool_new(world, "other");
     shoal_stop(club.founder);
-    shoal_configure(club.friend, "upstream-url = other:3333");
+    shoal_configure(club.friend, "upstream-url = other:3333\nupstream-user = {address}.{worker}");
     assert_starts_with(club.friend, "solo");
     struct rig *rig = rig_start(club.friend, "ben");
     assert_int_equal(foreign_pool_counts(other).connections, 0);
@@ -411,7 +411,9 @@ WORLD_TEST(ordinary_restart_causes_no_notification_and_no_move)
 {
     struct inbox *hook = inbox_new(world, "hook");
     struct foreign_pool *other = foreign_pool_new(world, "other");
-    struct club club = begin(world, "notify = http://hook/\nupstream-url = other:3333");
+    struct club club = begin(
+        world,
+        "notify = http://hook/\nupstream-url = other:3333\nupstream-user = {address}.{worker}");
     for (int64_t off_s = 1; off_s <= 256; off_s *= 2) {
         shoal_stop(club.founder);
         world_advance(world, off_s * SECOND);

@@ -78,8 +78,10 @@ WORLD_TEST(first_miner_of_a_pool_takes_each_step_without_an_alert_or_a_notificat
     struct scene scene = prepare_empty_pool(world);
     struct shoal *node = scene.node;
     struct inbox *hook = inbox_new(world, "hook");
-    shoal_configure(node, "daemon =\nnotify = http://hook/\nupstream-url = %s",
-                    foreign_pool_url(foreign_pool_new(world, "old")));
+    shoal_configure(
+        node,
+        "daemon =\nnotify = http://hook/\nupstream-url = %s\nupstream-user = {address}.{worker}",
+        foreign_pool_url(foreign_pool_new(world, "old")));
     shoal_start(node);
     assert_contains(steps(node), "peers:Searching for other nodes");
     stay_calm(node, 2 * MINUTE);
@@ -163,7 +165,8 @@ WORLD_TEST(failed_full_node_is_a_loss_only_for_a_miner_without_a_fall_back_pool)
     struct foreign_pool *old = foreign_pool_new(world, "old");
     struct shoal *idle = scene_add_node(&scene, "idle");
     shoal_start(idle);
-    shoal_configure(scene.node, "upstream-url = %s", foreign_pool_url(old));
+    shoal_configure(scene.node, "upstream-url = %s\nupstream-user = {address}.{worker}",
+                    foreign_pool_url(old));
     scene_start(&scene);
     rig_submit(scene.rig, SHARE_PLAIN);
     coin_daemon_stop(scene.daemon);
@@ -236,7 +239,9 @@ static struct scene prepare_old_pools(struct world *world, const char *urls, con
 {
     struct scene scene = prepare_empty_pool(world);
     world_home_host(world, "rigs");
-    shoal_configure(scene.node, "notify = http://hook/\nupstream-url = %s", urls);
+    shoal_configure(scene.node,
+                    "notify = http://hook/\nupstream-url = %s\nupstream-user = {address}.{worker}",
+                    urls);
     shoal_start(scene.node);
     world_advance(world, 10 * MINUTE);
     const struct rig_options options = {
@@ -358,7 +363,9 @@ WORLD_TEST(new_node_names_the_failure_of_its_old_pool_in_one_alert)
         struct shoal *node = prepare_empty_pool(world).node;
         struct inbox *hook = inbox_new(world, "hook");
         struct foreign_pool *old = foreign_pool_new(world, "old");
-        shoal_configure(node, "daemon =\nnotify = http://hook/\nupstream-url = %s",
+        shoal_configure(node,
+                        "daemon =\nnotify = http://hook/\nupstream-url = %s\nupstream-user = "
+                        "{address}.{worker}",
                         foreign_pool_url(old));
         world_home_host(world, "rigs");
         foreign_pool_settings(old)->fault = faults[i].fault;
@@ -471,7 +478,9 @@ WORLD_TEST(alarm_names_a_changed_address_until_a_miner_has_found_the_new_one)
         struct shoal *node = prepare_empty_pool(world).node;
         struct inbox *hook = inbox_new(world, "hook");
         world_home_host(world, "rigs");
-        shoal_configure(node, "daemon =\nnotify = http://hook/\nupstream-url = %s",
+        shoal_configure(node,
+                        "daemon =\nnotify = http://hook/\nupstream-url = %s\nupstream-user = "
+                        "{address}.{worker}",
                         foreign_pool_url(foreign_pool_new(world, "old")));
         shoal_start(node);
         struct rig *rig =

@@ -47,12 +47,14 @@ static struct json_value page_of(const struct scene *scene)
 WORLD_TEST(failed_read_refuses_the_start_and_replaces_nothing)
 {
     static const enum record_kind kinds[] = {
-        RECORD_NETWORK,        RECORD_CONTACT,         RECORD_FIRST_NODE,      RECORD_WORK_SALT,
-        RECORD_PEER_BAN,       RECORD_MINER_BAN,       RECORD_ADDRESS,         RECORD_WORK_LOG,
-        RECORD_WORKER_FIGURES, RECORD_WORK_REMAINDER,  RECORD_STANDINGS,       RECORD_NOTIFY_SECRET,
-        RECORD_NOTIFY_STATE,   RECORD_NOTIFY_FAILURES, RECORD_NOTIFY_RECEIVER, RECORD_NOTIFY_ROSTER,
-        RECORD_NOTIFY_OUTBOX,  RECORD_NOTIFY_HISTORY,  RECORD_NOTIFY_PAID,     RECORD_RULE_WARNING,
-        RECORD_AUX_ONLY,       RECORD_RENEWED};
+        RECORD_NETWORK,        RECORD_CONTACT,         RECORD_FIRST_NODE,
+        RECORD_WORK_SALT,      RECORD_PEER_BAN,        RECORD_MINER_BAN,
+        RECORD_ADDRESS,        RECORD_WORK_LOG,        RECORD_WORKER_FIGURES,
+        RECORD_WORK_REMAINDER, RECORD_STANDINGS,       RECORD_NOTIFY_SECRET,
+        RECORD_NOTIFY_STATE,   RECORD_NOTIFY_FAILURES, RECORD_NOTIFY_RECEIVER,
+        RECORD_NOTIFY_ROSTER,  RECORD_NOTIFY_OUTBOX,   RECORD_NOTIFY_HISTORY,
+        RECORD_NOTIFY_PAID,    RECORD_RULE_WARNING,    RECORD_AUX_ONLY,
+        RECORD_RENEWED,        RECORD_FIRST_PAYEE,     RECORD_EARLIER_PAYEE};
     struct scene scene = scene_prepare(world);
     shoal_configure(scene.node, "peer-proof = 1\nnotify = owners ntfy://ntfy");
     scene_start(&scene);

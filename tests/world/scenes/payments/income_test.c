@@ -12,7 +12,9 @@ static struct scene begin(struct scene scene, int split)
     struct foreign_settings *settings = foreign_pool_settings(foreign_pool_new(scene.world, "old"));
     settings->pow = scene.pool.chain->pow;
     settings->difficulty = settings->pow == POW_SCRYPT ? 1e-4 : 1e-9;
-    shoal_configure(scene.node, "upstream-url = old:3333\nupstream-share = %d", split);
+    shoal_configure(
+        scene.node,
+        "upstream-url = old:3333\nupstream-share = %d\nupstream-user = {address}.{worker}", split);
     scene_start(&scene);
     return scene;
 }

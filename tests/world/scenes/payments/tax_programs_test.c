@@ -203,8 +203,10 @@ WORLD_TEST(share_for_a_fall_back_pool_makes_an_address_count)
     struct scene scene = scene_prepare(world);
     struct foreign_pool *pool = foreign_pool_new(world, "pool");
     const struct neighbours both = begin_neighbours(scene);
-    shoal_configure(scene.node, "upstream-url = %s\nupstream-user = anna\nupstream-share = 100",
-                    foreign_pool_url(pool));
+    shoal_configure(
+        scene.node,
+        "upstream-url = %s\nupstream-user = anna\nupstream-allow = all\nupstream-share = 100",
+        foreign_pool_url(pool));
     shoal_run(scene.node, "reload");
     struct rig *rig = rig_start(scene.node, "ben");
     world_until(world, rig_works_on(rig, foreign_pool_tip(pool)), MINUTE);

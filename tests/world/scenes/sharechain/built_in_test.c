@@ -285,7 +285,9 @@ WORLD_TEST(lone_node_prefers_its_fall_back_pool_to_solo)
 {
     struct foreign_pool *foreign = foreign_pool_new(world, "foreign");
     struct scene scene = prepare(world, "regtest");
-    shoal_configure(scene.node, "upstream-url = %s\nupstream-back = 10", foreign_pool_url(foreign));
+    shoal_configure(scene.node,
+                    "upstream-url = %s\nupstream-user = {address}.{worker}\nupstream-back = 10",
+                    foreign_pool_url(foreign));
     shoal_start(scene.node);
     struct rig *rig = rig_new(scene.node, &(struct rig_options){.name = "ana.rig"});
     assert_true(rig_connect(rig));
@@ -335,7 +337,8 @@ WORLD_TEST(lone_node_follows_changes_of_its_fall_back_pools)
     world_advance(world, SECOND);
     assert_mines_solo(&scene);
 
-    shoal_configure(scene.node, "upstream-url = %s", foreign_pool_url(foreign));
+    shoal_configure(scene.node, "upstream-url = %s\nupstream-user = {address}.{worker}",
+                    foreign_pool_url(foreign));
     shoal_run(scene.node, "reload");
     world_until(world, rig_works_on(scene.rig, foreign_pool_tip(foreign)), MINUTE);
 
@@ -351,7 +354,8 @@ WORLD_TEST(lone_node_mines_solo_while_its_fall_back_pool_is_down)
     struct foreign_pool *foreign = foreign_pool_new(world, "foreign");
     struct scene scene = prepare(world, "regtest");
     foreign_pool_stop(foreign);
-    shoal_configure(scene.node, "upstream-url = %s", foreign_pool_url(foreign));
+    shoal_configure(scene.node, "upstream-url = %s\nupstream-user = {address}.{worker}",
+                    foreign_pool_url(foreign));
     shoal_start(scene.node);
     scene.rig = rig_new(scene.node, &(struct rig_options){.name = "ana.rig"});
     assert_true(rig_connect(scene.rig));

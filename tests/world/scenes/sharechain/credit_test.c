@@ -149,7 +149,9 @@ WORLD_TEST(rest_uses_a_foreign_pool_but_no_public_node_and_ends_after_a_window)
     erase_work(&stage);
     assert_string_equal(text_at(status_of(&stage), "choice.supply"), "own");
     assert_rests_solo(&stage);
-    shoal_configure(own->node, "upstream-url = pool\nupstream-url = %s", foreign_pool_url(foreign));
+    shoal_configure(own->node,
+                    "upstream-url = pool\nupstream-url = %s\nupstream-user = {address}.{worker}",
+                    foreign_pool_url(foreign));
     shoal_reload(own->node);
     world_until(world, rig_works_on(own->rig, foreign_pool_tip(foreign)), MINUTE);
     assert_int_equal(count_at(status_of(&stage), "upstream.pools"), 1);

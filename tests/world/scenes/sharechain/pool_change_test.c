@@ -10,6 +10,7 @@
 #include "tests/world/client.h"
 #include "tests/world/command.h"
 #include "tests/world/io/damage.h"
+#include "tests/world/scenes/fall_back/alerts.h"
 #include "tests/world/scenes/loans/loans.h"
 
 // A store that the release b0f5d6d9 has put aside, of a pool on devchain-scrypt.
@@ -292,6 +293,23 @@ WORLD_TEST(address_that_has_always_had_a_dogecoin_address_needs_one_in_every_poo
     change(&owner, owner.first, owner.scene.daemon);
     assert_false(admits_without_aux(node, "ana.reset"));
     assert_true(admits_without_aux(node, "eve.rig"));
+}
+
+WORLD_TEST(first_address_keeps_the_fall_back_user_in_the_pools_of_its_coin)
+{
+    struct scene scene = scene_prepare(world);
+    foreign_pool_new(world, "other");
+    shoal_configure(scene.node, "upstream-url = other:3333\nupstream-user = account");
+    struct owner owner = begin(scene);
+    struct coin_daemon *scrypt = coin_daemon_new(world, "scrypt", "devchain-scrypt");
+    rig_submit(owner.scene.rig, SHARE_GRAIN);
+    change(&owner, add_pool(world, scene.daemon, "second"), scene.daemon);
+    rig_submit(rig_start(scene.node, "ben.rig"), SHARE_GRAIN);
+    assert_string_equal(alert_severity(scene.node, "upstream_barred"), "warning");
+    change(&owner, add_pool(world, scrypt, "third"), scrypt);
+    rig_submit(log_in(scene.node, scrypt, wrapped(world, "devchain-scrypt", 1), RIG_ANY),
+               SHARE_GRAIN);
+    assert_string_equal(alert_severity(scene.node, "upstream_barred"), "");
 }
 
 WORLD_TEST(old_form_counts_work_in_earlier_pools_of_its_own_coin_only)

@@ -159,7 +159,7 @@ WORLD_TEST(guest_of_a_node_that_is_alone_mines_solo_rather_than_for_an_account)
     struct foreign_pool *pool = foreign_pool_new(world, "old");
     struct scene scene = scene_prepare(world);
     shoal_configure(scene.node, "stratum-public = 1\nfirst-node = 0\nseed = 203.0.113.9\n"
-                                "upstream-url = old:3333");
+                                "upstream-url = old:3333\nupstream-user = {address}.{worker}");
     shoal_start(scene.node);
     struct rig *guest = new_guest(&scene, "ben.visitor");
     world_advance(world, 5 * MINUTE);

@@ -130,7 +130,8 @@ WORLD_TEST_V1(failing_devices_get_the_fall_back_pool_until_their_next_test,
               "it chooses its protocols")
 {
     struct site site = {.scene = scene_prepare(world), .other = foreign_pool_new(world, "other")};
-    shoal_configure(site.scene.node, "upstream-url = %s", foreign_pool_url(site.other));
+    shoal_configure(site.scene.node, "upstream-url = %s\nupstream-user = {address}.{worker}",
+                    foreign_pool_url(site.other));
     outgrow_devices(&site, "Device moved to the fall-back pool");
     assert_all_away(&site);
     assert_true(shoal_upgrade(site.scene.node));

@@ -5,11 +5,13 @@
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
 #include "tests/world/command.h"
+#include "tests/world/scenes/fall_back/alerts.h"
 
-#define PAYEES   24
-#define S19      "Antminer S19 XP/Fri Apr 12 14:53:57 CST 2024"
-#define NOTIFIED "notify = http://hook/\nnotify-away = 1\n"
-#define ONLY_V1  "stock firmware has no Stratum V2"
+#define PAYEES    24
+#define S19       "Antminer S19 XP/Fri Apr 12 14:53:57 CST 2024"
+#define NOTIFIED  "notify = http://hook/\nnotify-away = 1\n"
+#define ONLY_V1   "stock firmware has no Stratum V2"
+#define FALL_BACK "upstream-url = old:3333\nupstream-user = {address}.{worker}"
 
 static struct scene begin_crowded(struct world *world, const char *settings)
 {
@@ -160,7 +162,7 @@ WORLD_TEST_V1(tried_device_leaves_the_fall_back_pool_and_returns_there_if_it_fai
 {
     struct inbox *hook = inbox_new(world, "hook");
     struct foreign_pool *other = foreign_pool_new(world, "old");
-    struct scene scene = begin_crowded(world, NOTIFIED "upstream-url = old:3333");
+    struct scene scene = begin_crowded(world, NOTIFIED FALL_BACK);
     struct device_model model = *device_model_get("S19");
     model.overflow = OVERFLOW_SPOILS;
     struct rig *rig = rig_new(scene.node, &(struct rig_options){.name = "ben", .model = &model});
@@ -257,7 +259,7 @@ static void mine_beside_failing_pool(struct world *world, enum failure failure,
                                      enum rig_protocol protocol)
 {
     struct foreign_pool *other = foreign_pool_new(world, "old");
-    struct scene scene = begin_crowded(world, "upstream-url = old:3333");
+    struct scene scene = begin_crowded(world, FALL_BACK);
     struct rig *rig = rig_new(
         scene.node, &(struct rig_options){.name = "ben.attic", .agent = S19, .protocol = protocol});
     set_failure(other, rig, failure, true);
@@ -388,4 +390,18 @@ WORLD_TEST_V1(problem_ends_when_the_device_follows_the_advice_to_mine_solo, ONLY
     assert_true(rig_connect(rig_new(
         scene.node, &(struct rig_options){.name = "ben.attic", .agent = S19, .password = "solo"})));
     assert_int_equal(count_problems(&scene), 0);
+}
+
+WORLD_TEST_V1(device_mines_solo_rather_than_for_a_pool_that_may_not_pay_it, ONLY_V1)
+{
+    struct foreign_pool *other = foreign_pool_new(world, "old");
+    struct scene scene = begin_crowded(world, "upstream-url = old:3333");
+    struct rig *rig = rig_new(scene.node, &(struct rig_options){.name = "ben", .agent = S19});
+    rig_dial(rig);
+    world_until(world, has_solo_job(rig), 2 * SECOND);
+    assert_mines_solo(&scene, rig, 22 * MINUTE);
+    assert_string_equal(alert_severity(scene.node, "upstream_unpaid"), "warning");
+    shoal_configure(scene.node, FALL_BACK);
+    shoal_reload(scene.node);
+    world_until(world, rig_works_on(rig, foreign_pool_tip(other)), 12 * MINUTE);
 }

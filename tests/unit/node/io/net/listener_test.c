@@ -222,6 +222,26 @@ static void count_starved(void *, const struct net_connection *connection)
     function_called();
 }
 
+UNIT_TEST(spare_files_end_at_the_limit_of_the_miners)
+{
+    struct rlimit before;
+    int files[64];
+    size_t count = 0;
+    assert_int_equal(getrlimit(RLIMIT_NOFILE, &before), 0);
+    assert_int_equal(setrlimit(RLIMIT_NOFILE, &(struct rlimit){64, before.rlim_max}), 0);
+    do // the limit of the miners is 48
+        files[count] = dup(STDERR_FILENO);
+    while (files[count++] < 44);
+    close(files[0]);
+    const bool results[] = {
+        net_has_spare_files(nullptr, 4, false), net_has_spare_files(nullptr, 5, false),
+        net_has_spare_files(nullptr, 1, true), net_has_spare_files(nullptr, 2, true)};
+    assert_int_equal(setrlimit(RLIMIT_NOFILE, &before), 0);
+    while (count > 1)
+        close(files[--count]);
+    assert_true(results[0] && !results[1] && results[2] && !results[3]);
+}
+
 UNIT_TEST(miners_leave_descriptors_to_other_listeners)
 {
     struct rlimit before;

@@ -277,6 +277,11 @@ static void set_user(struct site *site, const char *pattern)
     assert_true(upstreams_configure(site->upstreams, &site->config));
 }
 
+static void allow_all(struct site *site)
+{
+    site->config.upstream_allow = (struct config_list){.count = 1, .items = {UPSTREAM_ALLOW_ALL}};
+}
+
 static void prefer_own_pool(struct site *site)
 {
     snprintf(site->config.upstream_url.items[0], CONFIG_TEXT_SIZE, "pool");
@@ -458,6 +463,7 @@ UNIT_TEST(new_configuration_connects_to_the_new_pools, set_up, tear_down)
 UNIT_TEST(miners_of_an_account_are_separated_when_addresses_are_paid, set_up, tear_down)
 {
     struct site *site = *state;
+    allow_all(site);
     set_user(site, "account");
     uint64_t ana = open_miner(site, ANA ".rig"), bob = open_miner(site, BOB ".rig");
     await_work(site, ana, 0);
@@ -583,6 +589,7 @@ UNIT_TEST(miners_of_an_account_share_a_login_only_with_the_same_password, set_up
 {
     struct site *site = *state;
     snprintf(site->config.upstream_password, sizeof(site->config.upstream_password), "{worker}");
+    allow_all(site);
     set_user(site, "account");
     uint64_t first = open_miner(site, ANA ".one");
     assert_false(share_a_login(site, first, open_miner(site, ANA ".two")));
