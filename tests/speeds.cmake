@@ -14,7 +14,8 @@
 # The kept stories of the search are at least medium, so that the default tier need not build it.
 set(MEDIUM_TESTS coin_block_template_sorted_test stratum_connections_proxy_test
   stratum_devices_screening_test world_backup world_cash world_commands world_invitation
-  world_openapi world_power.extended world_power.standard world_restore world_shares.extended
+  world_flawed_pool world_openapi world_payee
+  world_power.extended world_power.standard world_restore world_shares.extended
   world_shares.standard world_traces world_upload world_verdict world_visitors)
 
 # A world test belongs in this list if its subject is malformed or hostile input.

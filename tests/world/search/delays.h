@@ -41,6 +41,8 @@
 #define DELAY_FALL_BACK_RETRY  (2 * MINUTE)
 #define DELAY_FALL_BACK_STUCK  (5 * MINUTE)  // two minutes, and the waits for two jobs
 #define DELAY_FALL_BACK_SILENT (10 * MINUTE) // a pool keeps the connection, and sends no job
+// choice-of-work.md, "A pool that may not pay a miner"
+#define DELAY_MERGED_MARK (2 * MINUTE)
 // choice-of-work.md, "Rejected shares"
 #define DELAY_SUSPENSION (10 * MINUTE)
 // devices.md, "The backup pool"

@@ -16,7 +16,7 @@
 struct wishes {
     uint64_t seed, last_seed, jobs;
     const char *cuts, *activation, *devices, *store;
-    bool has_rest, has_main_rules, has_narrow_line, needs_effects, shrinks;
+    bool has_rest, has_main_rules, has_narrow_line, has_doubtful_pools, needs_effects, shrinks;
 };
 
 static const struct option options[] = {
@@ -39,6 +39,10 @@ static const struct option options[] = {
      "may be a Knots that has left Bitcoin. On Litecoin, logins lack a Dogecoin address."},
     {"narrow-line", OPTION_FLAG, offsetof(struct wishes, has_narrow_line), 0, 0, nullptr, nullptr,
      nullptr, "Stories in a private pool, in which one node's line drops large packets."},
+    {"doubtful-pools", OPTION_FLAG, offsetof(struct wishes, has_doubtful_pools), 0, 0, nullptr,
+     nullptr, nullptr,
+     "The nodes have a fixed user for their fall-back pools, or none. On Litecoin, a pool may lack "
+     "merged mining."},
     {"store", OPTION_CHOICE, offsetof(struct wishes, store), 0, 0, "usual",
      "usual|outdated|damaged", nullptr,
      "One node returns with a store that is older than its peers' pruning, or loses a page of it."},
@@ -70,13 +74,15 @@ static struct plan_origin origin_of(const struct wishes *wishes, uint64_t seed)
                                                {.store = PLAN_STORE_OUTDATED},
                                                {.store = PLAN_STORE_DAMAGED},
                                                {.has_main_rules = true},
-                                               {.has_narrow_line = true}};
+                                               {.has_narrow_line = true},
+                                               {.has_doubtful_pools = true}};
     struct plan_origin origin =
         turns[wishes->needs_effects ? seed % (sizeof(turns) / sizeof(turns[0])) : 0];
     origin.seed = seed;
     origin.has_real_devices |= strcmp(wishes->devices, "real") == 0;
     origin.has_failing_device |= strcmp(wishes->devices, "failing") == 0;
     origin.has_narrow_line |= wishes->has_narrow_line;
+    origin.has_doubtful_pools |= wishes->has_doubtful_pools;
     origin.has_rest |= wishes->has_rest;
     origin.has_main_rules |= wishes->has_main_rules;
     if (strcmp(wishes->activation, "during") == 0)
@@ -106,11 +112,12 @@ static void report(const struct wishes *wishes, uint64_t seed, u128 cuts,
     if (!wishes->shrinks)
         return;
     const struct plan plan = shrink_apply(origin_of(wishes, seed), cuts);
-    printf("  world_search --fast-blocks %s --devices %s --store %s%s%s%s%s --seed %" PRIu64
+    printf("  world_search --fast-blocks %s --devices %s --store %s%s%s%s%s%s --seed %" PRIu64
            " --cuts %x%016" PRIx64 "\n",
            wishes->activation, wishes->devices, wishes->store, wishes->has_rest ? " --rest" : "",
            wishes->has_main_rules ? " --main-rules" : "",
            wishes->has_narrow_line ? " --narrow-line" : "",
+           wishes->has_doubtful_pools ? " --doubtful-pools" : "",
            wishes->needs_effects ? " --effects" : "", seed, (unsigned)(cuts >> 64), (uint64_t)cuts);
     story_print(&plan);
 }
@@ -156,11 +163,11 @@ int main(int argc, char **argv)
         return options_end(&option_set, result, error.text);
     if ((strcmp(wishes.activation, "never") != 0) + (strcmp(wishes.devices, "plain") != 0) +
             (strcmp(wishes.store, "usual") != 0) + wishes.has_rest + wishes.has_main_rules +
-            wishes.has_narrow_line + wishes.needs_effects >
+            wishes.has_narrow_line + wishes.has_doubtful_pools + wishes.needs_effects >
         1)
         return options_end(&option_set, OPTIONS_BAD,
                            "choose one of --fast-blocks, --devices, --store, --rest, --main-rules, "
-                           "--narrow-line and --effects");
+                           "--narrow-line, --doubtful-pools and --effects");
     uint64_t cores = (uint64_t)sysconf(_SC_NPROCESSORS_ONLN);
     if (wishes.jobs == 0)
         wishes.jobs = cores < JOBS_MAX ? cores : JOBS_MAX;

@@ -607,6 +607,16 @@ static void draw_narrow_line(struct seeded *rng, struct plan *plan, unsigned sit
                                                        .lasts_ms = 3 * MINUTE};
 }
 
+static void draw_doubtful_pools(struct seeded *rng, struct plan *plan, unsigned sites)
+{
+    plan->user = chance(rng, 50) ? PLAN_USER_FIXED : PLAN_USER_NONE;
+    plan->terms[0].lacks_merged_mining = plan->coin == PLAN_LITECOIN && chance(rng, 50);
+    for (struct plan_site *site = plan->sites; site < plan->sites + sites; site++) {
+        site->settings.fall_backs += site->settings.fall_backs == 0;
+        site->devices[1].is_present |= plan->user == PLAN_USER_FIXED;
+    }
+}
+
 // The draws for one kind of story that come after all others; see plan.h.
 static void draw_last(struct seeded *rng, struct plan *plan, unsigned sites)
 {
@@ -705,6 +715,8 @@ struct plan plan_draw(struct plan_origin origin)
     draw_last(&rng, &plan, sites);
     if (origin.has_narrow_line)
         draw_narrow_line(&rng, &plan, sites);
+    if (origin.has_doubtful_pools)
+        draw_doubtful_pools(&rng, &plan, sites);
     derive_ways(&plan);
     return plan;
 }

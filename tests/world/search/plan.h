@@ -47,6 +47,8 @@ enum plan_pool { PLAN_CLUB, PLAN_PRIVATE, PLAN_PUBLIC };
 enum plan_activation { ACTIVATION_NEVER, ACTIVATION_DURING, ACTIVATION_BEFORE, ACTIVATION_DROPPED };
 // What happens to the store of one node. An outdated one ends before the links that the peers keep.
 enum plan_store { PLAN_STORE_USUAL, PLAN_STORE_OUTDATED, PLAN_STORE_DAMAGED };
+// The nodes' upstream-user. A fixed one contains the address of the site's first device.
+enum plan_user { PLAN_USER_ADDRESS, PLAN_USER_FIXED, PLAN_USER_NONE };
 
 // The inputs of plan_draw. With an activation, the coin is always Bitcoin Cash. Real devices mine
 // in a club or private pool on Bitcoin: only that test chain allows shares easier than a grain.
@@ -55,9 +57,10 @@ struct plan_origin {
     enum plan_activation activation;
     bool has_real_devices;
     bool has_failing_device;
-    bool has_rest;        // in a public pool
-    bool has_main_rules;  // see main_rules.h
-    bool has_narrow_line; // in a private pool
+    bool has_rest;           // in a public pool
+    bool has_main_rules;     // see main_rules.h
+    bool has_narrow_line;    // in a private pool
+    bool has_doubtful_pools; // a fall-back pool may not pay every device
     enum plan_store store;
 };
 
@@ -93,6 +96,7 @@ struct plan_terms {
     unsigned resends;         // of each job
     struct foreign_habits habits;
     bool pays_address;
+    bool lacks_merged_mining;
 };
 
 // Site 0 is always present and reachable. It is the first node, and the only seed. Only site 1 may
@@ -179,6 +183,7 @@ struct plan {
     bool has_rendezvous;     // the nodes have no seed, and meet in the world's DHT
     unsigned retarget_block; // the story's first block with different bits; 0: none
     bool is_retarget_easier;
+    enum plan_user user;
     struct plan_terms terms[PLAN_FALL_BACKS];
     struct plan_site sites[PLAN_SITES_MAX];
     struct plan_event events[PLAN_EVENTS_MAX];

@@ -1,6 +1,7 @@
 // A device has a job that can earn, whenever its site has a good source. A job shows only its tip;
 // rule_blocks.c checks the rest with the blocks that devices find. A repeated header earns
 // nothing either. Work on the tip of a daemon that is behind stays out of the share-chain.
+// No device works for a fall-back pool that may not pay it.
 #include <math.h>
 #include "tests/world/search/delays.h"
 #include "tests/world/search/events.h"
@@ -12,6 +13,7 @@
 struct work_memory {
     int64_t debts_ms[STAGE_DEVICES_MAX], aux_debts_ms[STAGE_DEVICES_MAX];
     struct spell is_kept_away[STAGE_DEVICES_MAX];
+    struct spell is_unpaid[STAGE_DEVICES_MAX];
     size_t finds_count; // that are checked
 };
 
@@ -73,6 +75,21 @@ static void check_return(struct judge *judge, const struct device *device,
                    device->name, judge_banner(judge, site, "text"));
 }
 
+// A fixed user gets no work of another address, not even for a moment.
+static void check_payee(struct judge *judge, const struct device *device, struct spell *is_unpaid)
+{
+    const struct stage *stage = judge->stage;
+    bool works_unpaid = false;
+    for (unsigned pool = 0; pool < PLAN_FALL_BACKS; pool++)
+        works_unpaid |= rig_works_on(device->rig, foreign_pool_tip(stage->fall_backs[pool])) &&
+                        sources_may_not_pay(&judge->sources, stage, device, pool);
+    spell_set(is_unpaid, works_unpaid, stage_now(stage));
+    bool is_barred = stage->plan->user == PLAN_USER_FIXED && device->part > 0;
+    if (spell_has_lasted(is_unpaid, is_barred ? 0 : DELAY_MERGED_MARK + DELAY_SWITCH))
+        judge_fail(judge, "unpaid work", "device %s is at a fall-back pool that may not pay it",
+                   device->name);
+}
+
 static void check_bits(struct judge *judge, const struct device *device)
 {
     const struct chain *network = coin_daemon_chain(judge->stage->networks[COIN_OWN]);
@@ -130,6 +147,7 @@ static void look(struct judge *judge, void *context)
         if (judge->stage->coins == 2 && judge->are_statuses_new)
             check_aux_job(judge, device, &memory->aux_debts_ms[i]);
         check_return(judge, device, &memory->is_kept_away[i]);
+        check_payee(judge, device, &memory->is_unpaid[i]);
         check_bits(judge, device);
         check_repeats(judge, device);
     }

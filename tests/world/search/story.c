@@ -51,11 +51,12 @@ static void print_pool_habits(const struct plan_terms *terms, unsigned number)
         [FOREIGN_HIDES] = "silently applies",
         [FOREIGN_MISREADS] = "misreads"};
     const struct foreign_habits *habits = &terms->habits;
-    printf("  fall-back pool %u: a job every %u s, %s suggestions%s%s%s%s\n", number + 1,
+    printf("  fall-back pool %u: a job every %u s, %s suggestions%s%s%s%s%s\n", number + 1,
            habits->job_s, suggestions[habits->suggestion],
            habits->judges_by_present ? ", judges by the present difficulty" : "",
            habits->heeds_password ? ", heeds d=" : "", habits->bans ? ", bans" : "",
-           terms->pays_address ? ", pays the address" : "");
+           terms->pays_address ? ", pays the address" : "",
+           terms->lacks_merged_mining ? ", lacks merged mining" : "");
 }
 
 static void print_site(const struct plan *plan, unsigned number)
@@ -67,6 +68,8 @@ static void print_site(const struct plan *plan, unsigned number)
     printf("  node %c: %s", 'a' + number, settings->has_daemon[COIN_OWN] ? "daemon" : "no daemon");
     print_if(settings->has_daemon[COIN_AUX], "Dogecoin daemon");
     print_if(plan_coins(plan) == 2 && !settings->requires_aux, "aux-required = 0");
+    print_if(plan->user == PLAN_USER_FIXED, "has a fixed user");
+    print_if(plan->user == PLAN_USER_NONE, "has chosen no user");
     print_if(site->is_one_of_several, "is part of a site");
     print_if(site->stays_first, "stays first");
     print_if(plan_habit(plan, number) != HABIT_OPEN, habit_traits(plan_habit(plan, number))->name);

@@ -197,7 +197,7 @@ WORLD_TEST(daemon_that_lacks_one_block_is_not_behind)
     assert_stays_healthy(&site);
 }
 
-WORLD_TEST(node_without_peers_warns_when_a_main_chain_stands_still_for_three_hours)
+WORLD_TEST(node_without_peers_warns_when_litecoin_stands_still_for_45_minutes)
 {
     struct inbox *hook = inbox_new(world, "hook");
     struct scene scene = {.world = world, .daemon = coin_daemon_new(world, "daemon", "litecoin")};
@@ -206,11 +206,11 @@ WORLD_TEST(node_without_peers_warns_when_a_main_chain_stands_still_for_three_hou
     shoal_configure(scene.node, "notify = http://hook/");
     shoal_give_identity(scene.node);
     shoal_start(scene.node);
-    world_advance(world, 169 * MINUTE); // block 0 is ten minutes older than the world
+    world_advance(world, 34 * MINUTE); // block 0 is ten minutes older than the world
     assert_true(has_reason(scene.node, "daemon"));
     world_advance(world, 4 * MINUTE);
     assert_true(has_reason(scene.node, "daemon_dubious"));
-    assert_int_equal(inbox_count(hook, "no new block for three hours"), 1);
+    assert_int_equal(inbox_count(hook, "\"code\":\"daemon_behind\""), 1);
     const struct lasting lasting = {.node = scene.node, .hook = hook, .span_ms = 3 * MINUTE};
     lasting_keep("daemon_behind", &lasting);
     assert_int_equal(health_of(scene.node), 503);

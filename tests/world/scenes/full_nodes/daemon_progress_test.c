@@ -211,7 +211,10 @@ static void slow_templates(struct site *site)
     coin_daemon_set_slow(site->first, 0, 0);
     if (site->second != nullptr) {
         assert_false(has_banner(site));
-        world_advance(world, HOUR);
+        for (int i = 0; i < 6; i++) {
+            coin_daemon_mine(site->first, 1);
+            world_advance(world, 10 * MINUTE);
+        }
     }
     world_advance(world, 2 * MINUTE);
     assert_recovers(site);
