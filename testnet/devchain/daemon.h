@@ -77,6 +77,10 @@ struct daemon {
     int64_t syncing_height;
     // The requests that wait for an answer, also abandoned ones, and their limit; 0: none.
     size_t queued_count, queued_max;
+    // Its RPC threads; 0: no limit. A request keeps its thread until the answer is ready, even if
+    // its client has gone. Further requests wait in the order of their arrival.
+    size_t threads;
+    bool lacks_wait;     // it does not have waitforblockheight
     const char *warning; // in getblockchaininfo and getnetworkinfo; nullptr: none
     int64_t expiry_time; // Unix time in "upgrade_status"; 0: it does not expire
     bool is_blocks_only; // only getnetworkinfo shows it

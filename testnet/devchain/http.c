@@ -11,9 +11,9 @@
 #define HELD_MS           86400000 // a long poll waits until the next block
 #define AUTHORIZATION_MAX 1024
 
-// A pending long poll, checked repeatedly.
-struct long_poll {
-    struct long_poll *next;
+// A request without an answer yet, such as a long poll.
+struct held_request {
+    struct held_request *next;
     uint64_t ticket;
     struct now arrived;
     size_t size;
@@ -30,7 +30,9 @@ struct http {
     struct daemon *daemon;
     // Expected value of the header field; empty: no authentication
     char authorization[AUTHORIZATION_MAX];
-    struct long_poll *held;
+    struct held_request *running; // each has a thread, and is checked repeatedly
+    struct held_request *waiting; // for a thread, oldest first
+    struct mono_time check_at;    // of the next check
 };
 
 // Compares in constant time.
@@ -59,11 +61,13 @@ static enum rpc_outcome call_rpc(struct http *http, const struct rpc_request *re
         reply->status = (int)answer.http_status;
         reply->content_type = answer.content_type;
     }
+    if (outcome == RPC_HOLD)
+        http->check_at = mono_min(http->check_at, answer.held_until);
     return outcome;
 }
 
-// Checks a long poll again; true if it is answered.
-static bool call_again(struct http *http, const struct long_poll *held)
+// Passes a held request to the RPC; true if it is answered.
+static bool call_again(struct http *http, const struct held_request *held)
 {
     struct buffer text;
     struct rpc_request request = {held->body, held->size, held->arrived};
@@ -78,9 +82,9 @@ static bool call_again(struct http *http, const struct long_poll *held)
 
 static void call_held(struct http *http)
 {
-    struct long_poll **at = &http->held;
+    struct held_request **at = &http->running;
     while (*at != nullptr) {
-        struct long_poll *held = *at;
+        struct held_request *held = *at;
         if (!call_again(http, held)) {
             at = &held->next;
             continue;
@@ -89,6 +93,53 @@ static void call_held(struct http *http)
         http->daemon->queued_count--;
         free(held);
     }
+}
+
+static bool has_free_thread(const struct http *http)
+{
+    size_t busy = 0;
+    for (const struct held_request *held = http->running; held != nullptr; held = held->next)
+        busy++;
+    return http->daemon->threads == 0 || busy < http->daemon->threads;
+}
+
+static void hold(struct http *http, struct held_request **at, uint64_t ticket,
+                 const struct rpc_request *call)
+{
+    struct held_request *held = memory_new(1, sizeof *held + call->size);
+    held->ticket = ticket;
+    held->arrived = call->arrived;
+    held->size = call->size;
+    if (call->size > 0)
+        memcpy(held->body, call->body, call->size);
+    held->next = *at;
+    *at = held;
+    http->daemon->queued_count++;
+}
+
+static void end_request(struct http *http)
+{
+    http_wake(http); // the request may have been a new block
+    if (http->requested != nullptr)
+        http->requested(http->context);
+}
+
+// Gives a free thread to the oldest request without one. The next turn continues.
+static void start_waiting(struct http *http)
+{
+    struct held_request *held = http->waiting;
+    if (held == nullptr || !has_free_thread(http))
+        return;
+    http->waiting = held->next;
+    held->arrived = net_loop_now(http->loop); // time limits count from here
+    if (call_again(http, held)) {
+        http->daemon->queued_count--;
+        free(held);
+    } else {
+        held->next = http->running;
+        http->running = held;
+    }
+    end_request(http);
 }
 
 static void on_request(void *context, const struct http_request *request, struct http_reply *reply)
@@ -109,22 +160,19 @@ static void on_request(void *context, const struct http_request *request, struct
         refuse(reply, 503, "Work queue depth exceeded");
         return;
     }
+    if (http->waiting != nullptr || !has_free_thread(http)) {
+        struct held_request **last = &http->waiting;
+        while (*last != nullptr)
+            last = &(*last)->next;
+        hold(http, last, request->ticket, &call);
+        reply->is_held = true;
+        return;
+    }
     enum rpc_outcome outcome = call_rpc(http, &call, reply);
     reply->is_held = outcome != RPC_ANSWER;
-    if (outcome == RPC_HOLD) {
-        struct long_poll *held = memory_new(1, sizeof *held + call.size);
-        held->ticket = request->ticket;
-        held->arrived = call.arrived;
-        held->size = call.size;
-        if (call.size > 0)
-            memcpy(held->body, call.body, call.size);
-        held->next = http->held;
-        http->held = held;
-        http->daemon->queued_count++;
-    }
-    http_wake(http); // the request may have been a new block
-    if (http->requested != nullptr)
-        http->requested(http->context);
+    if (outcome == RPC_HOLD)
+        hold(http, &http->running, request->ticket, &call);
+    end_request(http);
 }
 
 void http_wake(struct http *http)
@@ -138,11 +186,13 @@ static void on_tick(void *context, struct now now)
     daemon_tick(http->daemon, now.mono);
     const struct main_lock *lock = &http->daemon->lock;
     bool was_held = lock->is_held;
+    http->check_at = mono_after(now.mono, http->tick_ms);
     call_held(http);
     if (was_held && !lock->is_held)
         call_held(http); // those that wait for the lock
     bool is_locked = lock->is_held && !mono_is_due(lock->until, now);
-    net_timer_start(http->tick, is_locked ? lock->until : mono_after(now.mono, http->tick_ms));
+    net_timer_start(http->tick, is_locked ? lock->until : http->check_at);
+    start_waiting(http);
 }
 
 static bool set_password(struct http *http, const char *password)
@@ -193,6 +243,14 @@ struct http *http_open(struct net_loop *loop, struct daemon *daemon,
     return nullptr;
 }
 
+static void free_held(struct held_request *held)
+{
+    for (struct held_request *next; held != nullptr; held = next) {
+        next = held->next;
+        free(held);
+    }
+}
+
 void http_close(struct http *http)
 {
     if (http == nullptr)
@@ -201,11 +259,8 @@ void http_close(struct http *http)
     net_timer_free(http->tick);
     http->daemon->lock.is_held = false; // its holder is among these
     http->daemon->queued_count = 0;
-    while (http->held != nullptr) {
-        struct long_poll *held = http->held;
-        http->held = held->next;
-        free(held);
-    }
+    free_held(http->running);
+    free_held(http->waiting);
     free(http);
 }
 

@@ -14,6 +14,7 @@ struct answering {
     struct now now;
     struct buffer *out;
     bool may_hold;
+    struct mono_time *held_until;
 };
 
 enum call_end { CALL_DONE, CALL_HELD, CALL_NOTIFICATION };
@@ -73,7 +74,8 @@ static void run(struct rpc_call *call, struct json_value request)
     const struct rpc_method *found =
         json_to_text(method, name, sizeof name) ? rpc_method_find(name) : nullptr;
     call->params = json_get(request, "params");
-    if (found == nullptr) {
+    if (found == nullptr ||
+        (found->function == rpc_waitforblockheight && call->daemon->lacks_wait)) {
         rpc_fail(call, RPC_METHOD_NOT_FOUND, "Method not found");
         return;
     }
@@ -122,9 +124,11 @@ static enum call_end answer_call(const struct answering *answering, struct json_
     struct rpc_call call = {.daemon = answering->daemon,
                             .now = answering->now,
                             .arrived = answering->request->arrived,
-                            .may_hold = answering->may_hold};
+                            .may_hold = answering->may_hold,
+                            .held_until = MONO_NEVER};
     call.result = json_writer_init(&result);
     run(&call, request);
+    *answering->held_until = call.held_until;
     if (call.code == 0 && !call.is_held && result.failed)
         rpc_fail(&call, RPC_MISC_ERROR, "The answer exceeds the size limit");
     enum call_end end = call.is_held ? CALL_HELD : CALL_DONE;
@@ -248,6 +252,7 @@ enum rpc_outcome rpc_handle(struct daemon *daemon, const struct rpc_request *req
 {
     reply->http_status = 200;
     reply->content_type = RESULT_TYPE;
+    reply->held_until = MONO_NEVER;
     buffer_reset(&reply->body);
     struct json *json = json_parse(request->body, request->size, TOKENS_MAX);
     if (json == nullptr) {
@@ -257,7 +262,7 @@ enum rpc_outcome rpc_handle(struct daemon *daemon, const struct rpc_request *req
         write_text(&reply->body, ",\"id\":null}\n");
         return RPC_ANSWER;
     }
-    struct answering answering = {daemon, request, now, &reply->body, false};
+    struct answering answering = {daemon, request, now, &reply->body, false, &reply->held_until};
     enum rpc_outcome outcome = answer(&answering, json_root(json), reply);
     json_free(json);
     return outcome;

@@ -25,10 +25,11 @@ enum rpc_outcome {
 struct rpc_response {
     unsigned http_status;
     const char *content_type;
-    struct buffer body; // initialised by the caller
+    struct buffer body;          // initialised by the caller
+    struct mono_time held_until; // with RPC_HOLD: retry it at this time, too; or MONO_NEVER
 };
 
-// Fills in the reply for RPC_ANSWER only. A long poll in a batch is not held.
+// Writes a body for RPC_ANSWER only. A long poll in a batch is not held.
 enum rpc_outcome rpc_handle(struct daemon *daemon, const struct rpc_request *request,
                             struct now now, struct rpc_response *reply);
 

@@ -33,9 +33,10 @@ struct rpc_call {
     struct now now;
     struct now arrived;
     bool may_hold;
-    bool is_held;             // set by a method that answers later
-    bool is_spoiled;          // FAULT_OTHER_CHAIN applies to this call
-    struct json_value params; // array, object or absent
+    bool is_held;                // set by a method that answers later
+    struct mono_time held_until; // when its time limit ends; MONO_NEVER: it has none
+    bool is_spoiled;             // FAULT_OTHER_CHAIN applies to this call
+    struct json_value params;    // array, object or absent
     struct json_writer result;
     int code; // error code; 0 if none
     char message[256];

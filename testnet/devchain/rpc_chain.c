@@ -36,6 +36,8 @@ void rpc_waitforblockheight(struct rpc_call *call)
     bool is_over = timeout_ms > 0 && call->now.mono.ms - call->arrived.mono.ms >= timeout_ms;
     if (tip->height < height && !is_over && call->may_hold) {
         call->is_held = true;
+        if (timeout_ms > 0)
+            call->held_until = mono_after(call->arrived.mono, timeout_ms);
         return;
     }
     json_begin_object(&call->result, nullptr);

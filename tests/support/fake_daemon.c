@@ -37,6 +37,7 @@ struct fake_daemon {
     size_t longpolls_count;
     size_t longpolls_begun;
     struct fake_http_exchange *wait; // for the next height; nullptr if there is none
+    struct net_timer *wait_timer;    // its time limit
     struct net_timer *late_timer;
     struct fake_http_exchange *late_exchange; // waits for late_answer; nullptr if there is none
     struct buffer late_answer;
@@ -397,14 +398,20 @@ static void answer_held(struct fake_daemon *daemon, struct fake_http_exchange *e
     json_free(json);
 }
 
-// Answers pending long-polls after the current call has ended.
-static void tip_changed(struct fake_daemon *daemon)
+static void end_wait(void *context, struct now)
 {
+    struct fake_daemon *daemon = context;
     struct fake_http_exchange *wait = daemon->wait;
-    daemon->template_number++;
     daemon->wait = nullptr;
     if (wait != nullptr)
         answer_held(daemon, wait, "waitforblockheight");
+}
+
+// Answers pending long-polls after the current call has ended.
+static void tip_changed(struct fake_daemon *daemon)
+{
+    daemon->template_number++;
+    end_wait(daemon, net_loop_now(daemon->loop));
     while (daemon->longpolls_count > 0 && !daemon->settings.template_is_stuck) {
         daemon->calls[4].count--; // it was already counted on arrival
         answer_held(daemon, daemon->longpolls[--daemon->longpolls_count], "getblocktemplate");
@@ -462,7 +469,10 @@ static void handle_call(struct fake_daemon *daemon, struct fake_http_exchange *e
         daemon->longpolls[daemon->longpolls_count++] = exchange;
         daemon->longpolls_begun++;
     } else if (waits_for_height(daemon, root)) {
+        int64_t limit_ms = 0;
+        json_to_i64(json_next(json_first(json_get(root, "params"))), &limit_ms);
         daemon->wait = exchange;
+        net_timer_start(daemon->wait_timer, mono_after(net_loop_now(daemon->loop).mono, limit_ms));
     } else if (delay_ms(daemon, root) > 0) {
         answer_late(daemon, exchange, root);
     } else {
@@ -518,6 +528,7 @@ struct fake_daemon *fake_daemon_new(struct net_loop *loop, uint16_t port)
         .handler = on_request, .vanished = on_vanished, .context = daemon, .port = port};
     daemon->loop = loop;
     daemon->http = fake_http_new(loop, &options);
+    daemon->wait_timer = net_timer_new(loop, end_wait, daemon);
     daemon->late_timer = net_timer_new(loop, on_late, daemon);
     daemon->late_answer = buffer_init(ANSWER_MAX);
     daemon->height = -1;
@@ -532,6 +543,7 @@ void fake_daemon_free(struct fake_daemon *daemon)
     if (daemon == nullptr)
         return;
     fake_http_free(daemon->http);
+    net_timer_free(daemon->wait_timer);
     net_timer_free(daemon->late_timer);
     buffer_clear(&daemon->late_answer);
     free(daemon->blocks);

@@ -199,7 +199,6 @@ static void fill_defaults(struct backend_config *config)
     fill_default(&config->request_timeout_ms, 10000);
     fill_default(&config->template_timeout_ms, 30000);
     fill_default(&config->longpoll_timeout_ms, 600000);
-    fill_default(&config->longpoll_left_ms, 60000);
     fill_default(&config->backoff_min_ms, 1000);
     fill_default(&config->backoff_max_ms, 5000);
     fill_default(&config->submit_for_ms, 600000);
@@ -228,7 +227,6 @@ static bool init_daemon(struct backend *backend, size_t i, struct error *error)
     daemon->answered_at = MONO_NEVER;
     daemon->has_batch = true;
     daemon->has_longpoll = true;
-    daemon->can_wait = true;
     daemon->is_unasked = true;
     call_slot_init(&daemon->probe);
     call_slot_init(&daemon->version_call);

@@ -58,13 +58,11 @@ struct backend_config {
     int64_t request_timeout_ms;  // small calls; 10 s
     int64_t template_timeout_ms; // submitblock, getblock; 30 s; twice that for a template
     int64_t longpoll_timeout_ms; // 10 min
-    // An abandoned long-poll keeps a thread of the daemon busy for this long; 1 min
-    int64_t longpoll_left_ms;
-    int64_t backoff_min_ms; // 1 s, doubling, with jitter
-    int64_t backoff_max_ms; // 5 s: the longest delay until a daemon that is back is used
-    int64_t submit_for_ms;  // retry submission to a daemon for this long; 10 min
-    int64_t header_floor;   // height of the pool's anchor header; no header below it is fetched
-    struct hash256 anchor;  // a daemon must have this block at header_floor; zero: no check
+    int64_t backoff_min_ms;      // 1 s, doubling, with jitter
+    int64_t backoff_max_ms;      // 5 s: the longest delay until a daemon that is back is used
+    int64_t submit_for_ms;       // retry submission to a daemon for this long; 10 min
+    int64_t header_floor;  // height of the pool's anchor header; no header below it is fetched
+    struct hash256 anchor; // a daemon must have this block at header_floor; zero: no check
     // The anchor comes from a pool file, so a difference may be a fault of that file. The probe
     // then skips the anchor, and the fetch of headers reports the difference.
     bool is_anchor_of_file;

@@ -136,8 +136,7 @@ void coin_daemon_fail(struct coin_daemon *daemon, enum daemon_state state, const
     daemon->slow_until.ms = 0;
     daemon->has_batch = true; // try batches again: the daemon may have been replaced
     daemon->has_longpoll = true;
-    daemon->can_wait = true;
-    daemon->has_retried_longpoll = false;
+    daemon->wait = WAIT_USABLE;
     daemon->probe_at = mono_after(net_loop_now(backend->loop).mono, wait_ms);
     set_error(daemon, error);
     if (backend->active == daemon->index)
@@ -157,7 +156,7 @@ void coin_daemon_unanswered(struct coin_daemon *daemon, const struct daemon_answ
 {
     if (answer->is_unreachable) {
         daemon->is_unasked = true;
-        daemon->longpoll_free_at.ms = 0; // the restart has ended the old long-poll
+        daemon->longpoll_free_at.ms = 0; // it may restart with more threads
         daemon->longpoll_pause_ms = 0;
     }
     if (answer->has_timed_out && !answer->is_unsent && was_syncing(daemon)) {

@@ -52,6 +52,15 @@ struct daemon_activation {
     int64_t template_height; // height of its last template, which follows other rules
 };
 
+// How a daemon has answered waitforblockheight.
+enum daemon_wait {
+    WAIT_USABLE,
+    WAIT_REFUSED, // as by rpcwhitelist
+    // "Method not found". Bitcoin Core and its descendants have the method. The other daemons have
+    // no pool of RPC threads, so a long-poll that is abandoned there holds none.
+    WAIT_MISSING,
+};
+
 // Best first. RANK_BEHIND is worse than RANK_DISAGREES: if a daemon with other rules has the better
 // tip, the coin's miners extend that chain, and the lagging daemon no longer follows it.
 enum daemon_rank { RANK_GOOD, RANK_SLOW, RANK_DISAGREES, RANK_BEHIND, RANK_FAILED };
@@ -107,10 +116,8 @@ struct coin_daemon {
     int64_t expiry_s;              // as in struct daemon_view
     bool has_batch;
     bool has_longpoll;
-    bool has_retried_longpoll; // long-polling was tried again after being given up
-    bool can_wait;             // it has waitforblockheight, which then replaces the long-poll
-    // No new long-poll before this time: the last one was abandoned and still holds a thread of the
-    // daemon, or it may have held the last thread.
+    enum daemon_wait wait;
+    // No new long-poll or wait before this time: the last one may have held the last thread.
     struct mono_time longpoll_free_at;
     // Length of the pause after a long-poll seemed to block other calls; 0: no such suspicion.
     int64_t longpoll_pause_ms;
@@ -144,6 +151,9 @@ struct templates_state {
     struct mono_time longpoll_at;
     // State of the session with the active daemon.
     uint64_t session;
+    struct mono_time session_at; // its beginning
+    // The tip has changed since the node may last have abandoned a long-poll, which has ended it.
+    bool has_seen_block;
     uint64_t answers_count;
     uint64_t applied; // number of the answer that the template in use came with
     bool has_session_prev;
@@ -154,6 +164,7 @@ struct templates_state {
     unsigned longpoll_useless_count; // consecutive useless long-polls
     int64_t next_height;             // height of the next block
     int64_t waited_height;           // next_height when the wait was sent
+    int64_t wait_ms;                 // time limit of that wait; 0: a long-poll was sent since
     struct hash256 reported_tip;     // the last tip passed to tip_changed
     struct mono_time reported_at;
 };
@@ -324,7 +335,6 @@ void templates_acquit_longpoll(struct coin_daemon *daemon, const struct call_slo
 void templates_doubt(const struct coin_daemon *daemon);
 // True if the daemon may be creating a template for this node.
 bool templates_are_awaited(const struct coin_daemon *daemon);
-bool templates_can_longpoll(struct backend *backend);
 // Empty unless miners get empty blocks because the templates are too large.
 void templates_describe_oversized(const struct backend *backend, struct error *warning);
 void templates_tick(struct backend *backend, struct now now);
@@ -334,8 +344,9 @@ void templates_clear(struct backend *backend);
 // tip.c
 int64_t tip_poll_interval_ms(struct backend *backend);
 void tip_poll(struct backend *backend);
-// Whether a wait for the next block takes the place of the long-poll.
-bool tip_can_wait(struct backend *backend);
+enum tip_watch { TIP_POLL, TIP_WAIT, TIP_LONGPOLL };
+// The call that the node keeps open next; TIP_POLL: none. A daemon must be active.
+enum tip_watch tip_choose_watch(const struct backend *backend);
 void tip_wait(struct backend *backend); // uses the slot of the long-poll
 
 // headers.c

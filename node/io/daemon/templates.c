@@ -58,6 +58,8 @@ void templates_begin_session(struct backend *backend)
     struct templates_state *templates = &backend->templates;
     struct mono_time now = net_loop_now(backend->loop).mono;
     templates->session++;
+    templates->session_at = now;
+    templates->has_seen_block = false;
     templates->has_session_prev = false;
     templates->mismatch_since = MONO_NEVER;
     templates->longpoll_useless_count = 0;
@@ -71,14 +73,6 @@ void templates_begin_session(struct backend *backend)
 void templates_end_session(struct backend *backend)
 {
     struct templates_state *templates = &backend->templates;
-    // bitcoind does not notice that a client has given up a long-poll. If this node opened a new
-    // one after each failure, all threads of the daemon would soon be busy and none would be left
-    // for a block.
-    struct coin_daemon *daemon = backend_active(backend);
-    struct mono_time free_at =
-        mono_after(net_loop_now(backend->loop).mono, backend->config.longpoll_left_ms);
-    if (templates->longpoll.call.exchange != nullptr && daemon->longpoll_free_at.ms < free_at.ms)
-        daemon->longpoll_free_at = free_at;
     daemon_call_cancel(&templates->get.call);
     daemon_call_cancel(&templates->longpoll.call);
     daemon_call_cancel(&templates->poll.call);
@@ -96,9 +90,10 @@ static void give_up_longpoll(struct backend *backend, const char *why)
 {
     struct coin_daemon *daemon = backend_active(backend);
     daemon->has_longpoll = false;
-    backend->templates.longpoll_at = MONO_NEVER;
     backend->templates.poll_at = net_loop_now(backend->loop).mono;
-    log_no_longpoll(daemon, why);
+    if (daemon->wait != WAIT_USABLE)
+        log_no_longpoll(daemon, why);
+    backend_wake(backend);
 }
 
 static bool has_open_longpoll(const struct coin_daemon *daemon)
@@ -111,8 +106,11 @@ void templates_blame_longpoll(struct coin_daemon *daemon)
 {
     const struct backend *backend = daemon->backend;
     struct now now = net_loop_now(backend->loop);
-    // The long-poll is not the cause if the daemon has answered another call since it was sent.
+    // The long-poll is not the cause if the daemon has answered another call since it was sent, or
+    // if it is a wait that ends before other calls time out.
+    int64_t wait_ms = backend->templates.wait_ms;
     if (!has_open_longpoll(daemon) ||
+        (wait_ms > 0 && wait_ms < backend->config.request_timeout_ms) ||
         daemon->served_at.ms > backend->templates.longpoll.sent_at.ms ||
         !mono_is_due(daemon->longpoll_free_at, now))
         return;
@@ -147,48 +145,17 @@ bool templates_are_awaited(const struct coin_daemon *daemon)
     const struct templates_state *templates = &daemon->backend->templates;
     return daemon->backend->active == daemon->index &&
            (daemon_call_is_pending(&templates->get.call) ||
-            (has_open_longpoll(daemon) && !tip_can_wait(daemon->backend)));
-}
-
-bool templates_can_longpoll(struct backend *backend)
-{
-    const struct coin_daemon *daemon = backend_active(backend);
-    // A slow daemon would create two templates for each block: one for the long-poll, and one for
-    // the request that follows the poll.
-    return daemon->has_longpoll &&
-           mono_is_due(daemon->longpoll_free_at, net_loop_now(backend->loop)) &&
-           (tip_can_wait(backend) || !coin_daemon_is_slow(daemon));
+            (has_open_longpoll(daemon) && templates->wait_ms == 0));
 }
 
 static void plan_longpoll(struct backend *backend, const struct block_template *block_template)
 {
     struct templates_state *templates = &backend->templates;
-    struct coin_daemon *daemon = backend_active(backend);
-    struct mono_time now = net_loop_now(backend->loop).mono;
     templates->next_height = block_template->height;
-    if (block_template->longpoll_id[0] == '\0' && !tip_can_wait(backend)) {
-        if (daemon->has_longpoll)
-            give_up_longpoll(backend, "its templates have no longpollid");
-        return;
-    }
     memcpy(templates->longpoll_id, block_template->longpoll_id, sizeof(templates->longpoll_id));
     // A pause that is running must not be extended by refreshes.
     if (templates->longpoll_at.ms == MONO_NEVER.ms)
-        templates->longpoll_at = now;
-}
-
-// From its start to the first new block, bitcoind 28 answers long-polls at once: rpc/mining.cpp
-// waits while the tip is g_best_block, which only a new block sets. So a long-poll that was given
-// up gets a second chance.
-static void retry_longpoll(struct backend *backend)
-{
-    struct coin_daemon *daemon = backend_active(backend);
-    if (daemon->has_longpoll || daemon->has_retried_longpoll ||
-        backend->templates.longpoll_id[0] == '\0')
-        return;
-    daemon->has_longpoll = true;
-    daemon->has_retried_longpoll = true;
-    backend->templates.longpoll_useless_count = 0;
+        templates->longpoll_at = net_loop_now(backend->loop).mono;
 }
 
 // After a change of daemon the new one may lag behind, and an address can lead to several daemons,
@@ -246,8 +213,10 @@ static void apply_template(struct backend *backend, struct template_job *job)
     struct block_template *fresh = job->block_template;
     struct mono_time now = net_loop_now(backend->loop).mono;
     bool is_first_of_session = !templates->has_session_prev;
-    if (!templates->has_session_prev || !hash_equal(&templates->session_prev, &fresh->prev))
+    bool has_moved = !is_first_of_session && !hash_equal(&templates->session_prev, &fresh->prev);
+    if (is_first_of_session || has_moved)
         templates->mismatch_since = MONO_NEVER;
+    templates->has_seen_block |= has_moved;
     templates->has_session_prev = true;
     templates->session_prev = fresh->prev;
     plan_longpoll(backend, fresh);
@@ -268,8 +237,6 @@ static void apply_template(struct backend *backend, struct template_job *job)
     // tip. A daemon accepts no block while it creates a template, however long that takes.
     if (is_new_block || is_first_of_session)
         templates->confirmed_at = job->arrived_at;
-    if (is_new_block)
-        retry_longpoll(backend);
     block_template_release(templates->current);
     templates->current = block_template_hold(fresh);
     templates->daemon = backend->active;
@@ -354,6 +321,7 @@ static void receive_job(struct backend *backend, struct template_job *job)
         return;
     }
     if (job->is_longpoll) {
+        templates->has_seen_block = false; // a proxy may have given it up, and answered itself
         templates->poll_at = net_loop_now(backend->loop).mono;
         return;
     }
@@ -470,6 +438,7 @@ static void on_longpoll(void *context, const struct daemon_answer *answer)
         templates->longpoll_at = MONO_NEVER; // the next one needs the id of this answer
     } else {
         // It waited long enough, or the daemon is down: the poll shows which.
+        templates->has_seen_block = false;
         templates->longpoll_at = mono_after(now, POLL_ALONE_MS);
         templates->poll_at = now;
     }
@@ -548,6 +517,29 @@ static void note_slow_template(struct backend *backend, struct now now)
         coin_daemon_mark_slow(backend_active(backend), true);
 }
 
+static void watch_tip(struct backend *backend)
+{
+    struct templates_state *templates = &backend->templates;
+    switch (tip_choose_watch(backend)) {
+    case TIP_POLL:
+        break;
+    case TIP_WAIT:
+        templates->longpoll_at = MONO_NEVER;
+        tip_wait(backend);
+        break;
+    case TIP_LONGPOLL:
+        if (templates->longpoll_id[0] == '\0') {
+            give_up_longpoll(backend, "its templates have no longpollid");
+            break;
+        }
+        templates->longpoll_at = MONO_NEVER;
+        templates->longpoll_prev = templates->session_prev;
+        templates->wait_ms = 0;
+        request_template(backend, &templates->longpoll);
+        break;
+    }
+}
+
 void templates_tick(struct backend *backend, struct now now)
 {
     struct templates_state *templates = &backend->templates;
@@ -566,16 +558,9 @@ void templates_tick(struct backend *backend, struct now now)
     if (backend->active != NO_DAEMON && wants_poll &&
         !daemon_call_is_pending(&templates->poll.call))
         tip_poll(backend);
-    if (backend->active == NO_DAEMON || !templates_can_longpoll(backend) ||
-        !mono_is_due(templates->longpoll_at, now) ||
-        daemon_call_is_pending(&templates->longpoll.call))
-        return;
-    templates->longpoll_at = MONO_NEVER;
-    templates->longpoll_prev = templates->session_prev;
-    if (tip_can_wait(backend))
-        tip_wait(backend);
-    else
-        request_template(backend, &templates->longpoll);
+    if (backend->active != NO_DAEMON && mono_is_due(templates->longpoll_at, now) &&
+        !daemon_call_is_pending(&templates->longpoll.call))
+        watch_tip(backend);
 }
 
 void backend_use_provisional(struct backend *backend, struct block_template *block_template)

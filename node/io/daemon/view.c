@@ -61,9 +61,9 @@ static void view_daemon(const struct coin_daemon *daemon, struct now now, struct
     view->relay = daemon->relay;
     view->is_active = daemon->backend->active == daemon->index;
     view->is_slow = coin_daemon_is_slow(daemon);
-    bool is_paused = daemon->longpoll_pause_ms > 0 && !mono_is_due(daemon->longpoll_free_at, now);
-    bool is_polled = view->is_active && view->is_slow && !templates_can_longpoll(daemon->backend);
-    view->has_longpoll = daemon->has_longpoll && !is_paused && !is_polled;
+    view->has_longpoll = view->is_active ? tip_choose_watch(daemon->backend) != TIP_POLL
+                                         : (daemon->has_longpoll || daemon->wait == WAIT_USABLE) &&
+                                               mono_is_due(daemon->longpoll_free_at, now);
     view->is_found = daemon->is_found;
     view->is_absent = daemon->state == DAEMON_DOWN && daemon->is_absent;
     view->progress = daemon->progress;

@@ -93,6 +93,8 @@ export class Lcoin extends Coin {
 
 // Daemons derived from Bitcoin Core, with a wallet and cookie authentication.
 class Core extends Daemon {
+    rpcLimits = ['-rpcthreads=16', '-rpcworkqueue=64']; // for several nodes
+
     // flag: that of a node for the cookie file
     static async makeCore(name, chain, program, flag, port = 0) {
         const cookie = join(folder(name), 'regtest/.cookie');
@@ -106,7 +108,7 @@ class Core extends Daemon {
     // Sets HOME, because Debian's litecoind is a script that writes a configuration there.
     async startCore(more = []) {
         this.launch(this.program, ['-regtest', `-datadir=${this.folder}`, '-printtoconsole',
-            `-rpcport=${this.port}`, '-rpcthreads=16', '-rpcworkqueue=64',
+            `-rpcport=${this.port}`, ...this.rpcLimits,
             `-bind=127.0.0.1:${this.p2pPort}`, '-dnsseed=0', '-discover=0', '-listenonion=0',
             ...more],
                     { HOME: this.folder });

@@ -5,10 +5,10 @@ import { DaemonRelay } from './daemon_relay.mjs';
 export class SlowTemplates extends DaemonRelay {
     /** @type {(() => void)[] | null} answers that wait; null: none has to */
     held = null;
-    hasLongpoll = true; // else long-polls get no answer
+    hasLongpoll = true; // else long-polls and waits for a block get no answer
 
     async exchange(call, send) {
-        if (!this.hasLongpoll && call.includes('longpollid'))
+        if (!this.hasLongpoll && /longpollid|waitforblockheight/.test(call))
             return null;
         const reply = await send(call);
         if (this.held !== null && call.includes('getblocktemplate'))

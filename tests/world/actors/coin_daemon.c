@@ -12,6 +12,7 @@
 #include "tests/world/actors/coin_history.h"
 
 #define PEERS_MAX    8
+#define THREADS      16
 #define TRANSACTIONS 2 // in each template, so that it has fees and a merkle branch
 
 #define HARD_BITS         0x1800ffffu
@@ -244,6 +245,7 @@ static struct coin_daemon *make_unsynced(struct world *world, const char *name,
     daemon->port = COIN_DAEMON_PORT;
     daemon->late_timer = net_timer_new(daemon->loop, receive_late, daemon);
     daemon->core = daemon_new(world_env(world), options, net_loop_now(daemon->loop), &error);
+    daemon->core->threads = THREADS;
     world_at_end(world, end, daemon);
     coin_daemon_start(daemon);
     return daemon;
@@ -364,6 +366,8 @@ static const struct daemon *replace_core(struct coin_daemon *daemon,
     struct error error;
     struct daemon *other =
         daemon_new(daemon->core->env, options, net_loop_now(daemon->loop), &error);
+    other->threads = daemon->core->threads;
+    other->lacks_wait = daemon->core->lacks_wait;
     swap_cores(daemon->core, other);
     world_at_end(daemon->world, free_core, other);
     return other;
@@ -560,6 +564,17 @@ void coin_daemon_set_headers(struct coin_daemon *daemon, int64_t height)
 void coin_daemon_set_syncing(struct coin_daemon *daemon, int64_t height)
 {
     daemon->core->syncing_height = height;
+}
+
+void coin_daemon_set_threads(struct coin_daemon *daemon, size_t count)
+{
+    daemon->core->threads = count;
+}
+
+void coin_daemon_remove_wait(struct coin_daemon *daemon)
+{
+    daemon->core->lacks_wait = true;
+    daemon->core->threads = 0;
 }
 
 void coin_daemon_limit_queue(struct coin_daemon *daemon, size_t places)

@@ -127,6 +127,11 @@ void coin_daemon_set_headers(struct coin_daemon *daemon, int64_t height);
 // It reports an initial download at this height, and gives no templates; 0 ends that. See
 // long_sync.h for the habits of such a daemon.
 void coin_daemon_set_syncing(struct coin_daemon *daemon, int64_t height);
+// The number of its RPC threads; 0: no limit. A new daemon has 16, as Bitcoin Core 29 does. A call
+// that waits keeps its thread, also after its client has gone.
+void coin_daemon_set_threads(struct coin_daemon *daemon, size_t count);
+// From now on it lacks waitforblockheight and a limit of threads, as bchd and btcd do.
+void coin_daemon_remove_wait(struct coin_daemon *daemon);
 // It refuses further calls while so many wait; 0: never.
 void coin_daemon_limit_queue(struct coin_daemon *daemon, size_t places);
 // The calls that wait for an answer, also long polls and those that their client has abandoned.

@@ -237,7 +237,10 @@ WORLD_TEST(template_that_takes_25_s_leads_to_the_second_daemon)
 
 WORLD_TEST(slow_daemon_that_is_polled_shows_no_long_poll)
 {
-    struct site site = begin(world, LITECOIN, NO_SPARE);
+    struct site site = prepare(world, LITECOIN, NO_SPARE);
+    coin_daemon_remove_wait(site.first);
+    scene_start(&site.scene);
+    world_advance(world, 7 * SECOND);
     coin_daemon_break(site.first, FAULT_SLOW, "getblocktemplate");
     world_until(world, has_banner(&site), MINUTE);
     assert_false(truth_at(first_daemon(&site), "has_longpoll"));
@@ -280,6 +283,8 @@ WORLD_TEST(daemon_that_stays_slow_is_asked_for_fewer_templates)
 WORLD_TEST(slow_daemon_is_an_error_while_miners_have_no_work)
 {
     struct site site = begin(world, LITECOIN, NO_SPARE);
+    coin_daemon_mine(site.first, 1); // a long-poll follows, for which it may be creating a template
+    world_advance(world, 2 * SECOND);
     coin_daemon_break(site.first, FAULT_HANG, nullptr);
     world_advance(world, 30 * SECOND);
     assert_string_equal(text_at(status_of(&site), "banner.level"), "warning");

@@ -78,7 +78,7 @@ WORLD_TEST(borrower_loses_no_time_if_the_lender_gets_a_template_before_its_heade
 {
     const struct scene scene = scene_prepare(world);
     struct coin_daemon *daemon = scene.daemon;
-    coin_daemon_break(daemon, FAULT_WARMUP, "waitforblockheight"); // so the node uses long polls
+    coin_daemon_remove_wait(daemon); // so the node uses long polls
     struct loan loan = begin(scene);
     coin_daemon_break(daemon, FAULT_SLOW, "getblockheader");
     coin_daemon_mine(daemon, 1);

@@ -44,6 +44,11 @@ static bool has_longpoll_waiting(struct harness *harness)
     return fake_daemon_longpolls(harness->daemons[0]) == 1;
 }
 
+static bool has_wait(struct harness *harness)
+{
+    return fake_daemon_has_wait(harness->daemons[0]);
+}
+
 UNIT_TEST(new_block_comes_by_long_poll_not_by_poll)
 {
     struct harness harness;
@@ -52,6 +57,7 @@ UNIT_TEST(new_block_comes_by_long_poll_not_by_poll)
     harness.config.probe_ms = 60000;
     harness.config.refresh_ms = 60000;
     harness.config.unsafe_after_ms = 60000;
+    fake_daemon_settings(harness.daemons[0])->has_no_wait = true;
     harness_start(&harness);
     harness_run_until(&harness, has_longpoll_waiting);
     for (int i = 0; i < 5; i++) {
@@ -70,6 +76,7 @@ UNIT_TEST(poll_finds_a_new_block_where_there_is_no_long_poll)
     harness_init(&harness, 1);
     harness.config.refresh_ms = 60000;
     fake_daemon_settings(harness.daemons[0])->has_no_longpoll = true;
+    fake_daemon_settings(harness.daemons[0])->has_no_wait = true;
     harness_start(&harness);
     harness_run_until(&harness, has_work);
     fake_daemon_mine(harness.daemons[0], 1, 1);
@@ -95,6 +102,7 @@ UNIT_TEST(long_poll_that_never_waits_is_given_up)
     struct harness harness;
     harness_init(&harness, 1);
     fake_daemon_settings(harness.daemons[0])->longpoll_never_waits = true;
+    fake_daemon_settings(harness.daemons[0])->has_no_wait = true;
     harness_start(&harness);
     harness_run_until(&harness, has_no_longpoll);
     size_t calls = fake_daemon_calls(harness.daemons[0], "getblocktemplate");
@@ -105,7 +113,7 @@ UNIT_TEST(long_poll_that_never_waits_is_given_up)
     harness_clear(&harness);
 }
 
-// Each abandoned long-poll occupies one of bitcoind's few threads for a minute.
+// Each abandoned long-poll occupies one of bitcoind's few threads until the next block.
 UNIT_TEST(daemon_that_fails_again_and_again_is_not_filled_with_longpolls)
 {
     struct harness harness;
@@ -117,11 +125,13 @@ UNIT_TEST(daemon_that_fails_again_and_again_is_not_filled_with_longpolls)
     settings->error_code = -1;
     harness_start(&harness);
     harness_run_until(&harness, has_failed_ten_times);
-    assert_int_equal(fake_daemon_longpolls_begun(harness.daemons[0]), 1);
+    assert_int_equal(fake_daemon_longpolls_begun(harness.daemons[0]), 0);
 
     harness_kill(&harness, 0); // none of the two works now
     harness_run_until(&harness, is_unsafe);
     harness_revive(&harness, 0, 10, 1);
+    harness_run_until(&harness, has_wait);
+    fake_daemon_mine(harness.daemons[0], 1, 1);
     harness_run_until(&harness, has_longpoll_waiting);
     harness_clear(&harness);
 }
@@ -526,7 +536,7 @@ UNIT_TEST(reorganisation_of_the_active_daemon_is_followed)
     struct harness harness;
     harness_init(&harness, 1);
     harness_start(&harness);
-    harness_run_until(&harness, has_longpoll_waiting);
+    harness_run_until(&harness, has_wait);
     struct hash256 old = harness.template_prev;
     fake_daemon_reorganise(harness.daemons[0], 2, 3, 9);
     harness_run_until(&harness, has_height_12);

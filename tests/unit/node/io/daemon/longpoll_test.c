@@ -21,6 +21,7 @@ static void begin(struct harness *harness)
     harness->config.probe_ms = 60000;
     harness->config.refresh_ms = 60000;
     harness->config.unsafe_after_ms = 60000;
+    fake_daemon_settings(harness->daemons[0])->has_no_wait = true;
     harness_start(harness);
     harness_run_until(harness, has_longpoll_waiting);
 }
@@ -100,7 +101,7 @@ UNIT_TEST(longpolls_that_take_the_last_thread_pause_longer_each_time)
 {
     struct harness harness;
     harness_init(&harness, 1);
-    harness.config.longpoll_left_ms = 50;
+    fake_daemon_settings(harness.daemons[0])->has_no_wait = true;
     harness_start(&harness);
     take_the_last_thread(&harness);
     assert_int_equal(test_log_count(&harness.lines, "raise rpcthreads of the daemon"), 0);
@@ -114,6 +115,7 @@ UNIT_TEST(longpolls_that_take_the_last_thread_pause_longer_each_time)
     harness_kill(&harness, 0);
     harness_run_until(&harness, is_away);
     harness_revive(&harness, 0, 12, 1);
+    fake_daemon_settings(harness.daemons[0])->has_no_wait = true;
     harness_run_until(&harness, has_longpoll_waiting);
     harness_clear(&harness);
 }
@@ -123,7 +125,7 @@ UNIT_TEST(longpoll_is_not_to_blame_for_a_daemon_that_hangs)
 {
     struct harness harness;
     harness_init(&harness, 1);
-    harness.config.longpoll_left_ms = 50;
+    fake_daemon_settings(harness.daemons[0])->has_no_wait = true;
     harness.config.poll_ms = 20;
     harness_start(&harness);
     harness_run_until(&harness, has_longpoll_waiting);
@@ -138,27 +140,6 @@ UNIT_TEST(longpoll_is_not_to_blame_for_a_daemon_that_hangs)
     assert_true(fake_daemon_longpolls_begun(harness.daemons[0]) > begun);
     assert_true(harness_daemon_view(&harness, 0).has_longpoll);
     assert_int_equal(test_log_count(&harness.lines, "raise rpcthreads of the daemon"), 0);
-    harness_clear(&harness);
-}
-
-static bool has_given_up_longpolls(struct harness *harness)
-{
-    return harness->templates_count > 0 && !harness_daemon_view(harness, 0).has_longpoll;
-}
-
-// As bitcoind 28 after a restart.
-UNIT_TEST(long_poll_that_waits_from_the_next_block_on_is_used)
-{
-    struct harness harness;
-    harness_init(&harness, 1);
-    fake_daemon_settings(harness.daemons[0])->longpoll_never_waits = true;
-    harness_start(&harness);
-    harness_run_until(&harness, has_given_up_longpolls);
-    fake_daemon_settings(harness.daemons[0])->longpoll_never_waits = false;
-    fake_daemon_mine(harness.daemons[0], 1, 1);
-    harness_run_until(&harness, has_longpoll_waiting);
-    assert_int_equal(harness.template_height, 12);
-    assert_true(harness_daemon_view(&harness, 0).has_longpoll);
     harness_clear(&harness);
 }
 
@@ -267,38 +248,74 @@ UNIT_TEST(template_behind_the_daemons_tip_does_not_replace_a_provisional_one)
     harness_clear(&harness);
 }
 
-static void assert_gets_longpolls(struct harness *harness)
-{
-    harness_start(harness);
-    harness_run_until(harness, has_longpoll_waiting);
-    size_t requests = fake_daemon_requests(harness->daemons[0]);
-    fake_daemon_mine(harness->daemons[0], 1, 1);
-    harness_run_until(harness, has_height_12);
-    harness_run_until(harness, has_longpoll_waiting);
-    assert_int_equal(fake_daemon_requests(harness->daemons[0]), requests + 1);
-    assert_int_equal(harness->tips_count, 0);
-    harness_clear(harness);
-}
-
 UNIT_TEST(daemon_that_cannot_wait_for_a_height_gets_long_polls)
 {
     struct harness harness;
     begin_with_tips(&harness);
     fake_daemon_settings(harness.daemons[0])->has_no_wait = true;
-    assert_gets_longpolls(&harness);
+    harness_start(&harness);
+    harness_run_until(&harness, has_longpoll_waiting);
+    size_t requests = fake_daemon_requests(harness.daemons[0]);
+    fake_daemon_mine(harness.daemons[0], 1, 1);
+    harness_run_until(&harness, has_height_12);
+    harness_run_until(&harness, has_longpoll_waiting);
+    assert_int_equal(fake_daemon_requests(harness.daemons[0]), requests + 1);
+    assert_int_equal(harness.tips_count, 0);
+    harness_clear(&harness);
+}
+
+// An earlier process may have left a long-poll, which only a new block is sure to end.
+static void assert_gets_longpolls_after_a_block(struct harness *harness)
+{
+    harness_start(harness);
+    harness_run_until(harness, has_work);
+    harness_run_for(harness, 3000);
+    assert_int_equal(fake_daemon_longpolls_begun(harness->daemons[0]), 0);
+    fake_daemon_mine(harness->daemons[0], 1, 1);
+    harness_run_until(harness, has_height_12);
+    harness_run_until(harness, has_longpoll_waiting);
+    harness_clear(harness);
 }
 
 // Like bitcoind whose rpcwhitelist lacks the method: an HTTP answer without a body.
-UNIT_TEST(daemon_that_must_not_wait_for_a_height_gets_long_polls)
+UNIT_TEST(daemon_that_must_not_wait_for_a_height_gets_long_polls_after_a_block)
 {
     struct harness harness;
     begin_with_tips(&harness);
     fake_daemon_settings(harness.daemons[0])->fault = FAULT_EMPTY;
     fake_daemon_settings(harness.daemons[0])->fault_method = "waitforblockheight";
-    assert_gets_longpolls(&harness);
+    assert_gets_longpolls_after_a_block(&harness);
 }
 
-// There a block can replace one of the same height, because their work differs.
+// As on Litecoin and Dogecoin.
+UNIT_TEST(owner_that_needs_templates_gets_long_polls_after_a_block)
+{
+    struct harness harness;
+    begin_with_tips(&harness);
+    harness.has_tips = false;
+    assert_gets_longpolls_after_a_block(&harness);
+}
+
+static bool has_begun_a_longpoll(struct harness *harness)
+{
+    return fake_daemon_longpolls_begun(harness->daemons[0]) > 0;
+}
+
+// The daemon keeps a long-poll that has timed out.
+UNIT_TEST(long_poll_that_times_out_is_followed_by_waits)
+{
+    struct harness harness;
+    harness_init(&harness, 1);
+    harness_start(&harness);
+    harness_run_until(&harness, has_wait);
+    fake_daemon_mine(harness.daemons[0], 1, 1);
+    harness_run_until(&harness, has_begun_a_longpoll);
+    harness_run_for(&harness, 3 * harness.config.longpoll_timeout_ms);
+    assert_int_equal(fake_daemon_longpolls_begun(harness.daemons[0]), 1);
+    assert_true(harness_daemon_view(&harness, 0).has_longpoll);
+    harness_clear(&harness);
+}
+
 static bool has_refused_a_wait(struct harness *harness)
 {
     return fake_daemon_settings(harness->daemons[0])->recorded_calls > 0;
@@ -321,13 +338,14 @@ UNIT_TEST(wait_for_a_height_is_repeated_after_a_full_queue)
     harness_clear(&harness);
 }
 
-UNIT_TEST(testnet4_daemon_gets_long_polls)
+// There a block can replace one of the same height, because their work differs.
+UNIT_TEST(testnet4_daemon_gets_long_polls_after_a_block)
 {
     struct harness harness;
     begin_with_tips(&harness);
     harness.config.params = chain_params_by_name("testnet4");
     fake_daemon_settings(harness.daemons[0])->chain = "testnet4";
-    assert_gets_longpolls(&harness);
+    assert_gets_longpolls_after_a_block(&harness);
 }
 
 // While its long-poll hangs, as behind a proxy.

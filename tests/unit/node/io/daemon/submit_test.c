@@ -479,6 +479,7 @@ UNIT_TEST(accepted_block_brings_a_fresh_template_at_once)
     harness.config.unsafe_after_ms = 60000;
     struct fake_daemon_settings *settings = fake_daemon_settings(harness.daemons[0]);
     settings->has_no_longpoll = true;
+    settings->has_no_wait = true;
     settings->submit_extends = true;
     harness_start(&harness);
     harness_run_until(&harness, has_work);
