@@ -36,6 +36,16 @@ static size_t told_of_delay(const struct two_homes *homes)
     return inbox_count(homes->hook, "gets new blocks late");
 }
 
+// Only all-clears count: the beginning has this code too, if the waste is found at another time.
+static size_t told_of_aux_end(const struct two_homes *homes)
+{
+    struct json_value messages = inbox_messages(homes->hook, "\"code\":\"aux_daemon_late\"");
+    size_t count = 0;
+    for (struct json_value each = json_first(messages); json_exists(each); each = json_next(each))
+        count += json_text_equals(value_at(each, "body.event"), "solved") ? 1 : 0;
+    return count;
+}
+
 static void assert_measured_then_bridged(struct world *world, enum homes_coin coin,
                                          int64_t delay_ms, int64_t period_ms)
 {
@@ -91,6 +101,7 @@ WORLD_TEST_V1(late_dogecoind_yields_to_the_lender_until_it_is_fast_again, OWN_PR
     shoal_configure(homes.own.node, "borrow-templates = 1");
     homes_start(&homes);
     coin_daemon_set_delay(homes.own.aux_daemon, 2 * MINUTE);
+    coin_daemon_mine(homes.peer.aux_daemon, 1); // by chance, the first block may take minutes
     homes_run(&homes, 10 * MINUTE);
     assert_true(homes_figure(&homes, "aux_efficiency.late_part") > 0.4);
     homes_run(&homes, 90 * MINUTE);
@@ -102,7 +113,7 @@ WORLD_TEST_V1(late_dogecoind_yields_to_the_lender_until_it_is_fast_again, OWN_PR
     homes_run(&homes, 150 * MINUTE);
     assert_int_equal(count_at(shoal_ask(homes.own.node, "status"), "alerts"), 0);
     assert_int_equal(homes_told(&homes, "aux_work_wasted"), 2);
-    assert_int_equal(homes_told(&homes, "aux_daemon_late"), 1); // its end
+    assert_int_equal(told_of_aux_end(&homes), 1);
     assert_int_equal(told_of_delay(&homes), 2);
     assert_int_equal(integer_at(shoal_ask(homes.peer.node, "status"), "lending.aux_borrowers"), 0);
 }
@@ -226,7 +237,7 @@ WORLD_TEST_V1(late_dogecoind_yields_to_no_stranger_and_stays_unsolved_without_pe
     homes_run(&homes, 150 * MINUTE);
     assert_string_equal(homes_alert(&homes, "aux_daemon_late"), "");
     assert_int_equal(told_of_delay(&homes), 1);
-    assert_int_equal(homes_told(&homes, "aux_daemon_late"), 0);
+    assert_int_equal(told_of_aux_end(&homes), 0);
 }
 
 WORLD_TEST_V1(late_lender_withdraws_its_offer_only_for_a_real_delay, OWN_PROTOCOL)
