@@ -28,7 +28,7 @@ set(LONG_TESTS chain_port_headers_test dht_network_test dht_sync_hostile_test do
   world_borrowing_losses world_borrowing_strangers world_borrowing_trust world_daemon_reports
   world_delivery world_efficiency world_gaps world_lending_bad_lender world_lost_blocks
   world_no_daemon world_pool_change world_repair world_seeds world_self_check world_settings
-  world_upstream_login)
+  world_upstream_login world_rpc_threads)
 
 # Sanitizers make whole nodes four times slower.
 set(LONG_WORLD_TESTS world_activity world_best_share world_borrowing world_built_in world_cash_work

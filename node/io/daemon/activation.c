@@ -25,7 +25,7 @@ void activation_describe(const struct coin_daemon *daemon, struct error *warning
     error_clear(warning);
     if (its->time == 0 && its->spacing_s == 0 && !activation_disagrees(daemon))
         return;
-    error_set(warning, "%s at %s ", params->daemon_product, daemon->client.shown);
+    error_set(warning, "%s at %s ", daemon->client.program.name, daemon->client.shown);
     calendar_write_time(its->time, 0, when);
     if (its->spacing_s != 0)
         error_append(warning, "expects a block every %lld s", (long long)its->spacing_s);
@@ -38,6 +38,25 @@ void activation_describe(const struct coin_daemon *daemon, struct error *warning
                  ". In this release of shoal, blocks can change to one minute only at %s UTC. "
                  "Update both",
                  when);
+}
+
+// Bitcoin Cash Node announces its own expiry. bchd does not expire, and has "upgrade_status" from
+// the release with fast blocks on.
+void activation_describe_missing(const struct coin_daemon *daemon, struct error *warning)
+{
+    int64_t due = daemon->backend->config.params->fast_time;
+    int64_t now_s = wall_seconds(net_loop_now(daemon->backend->loop).wall);
+    char when[CALENDAR_TEXT_SIZE];
+    error_clear(warning);
+    if (daemon->client.program.is_usual || !daemon->lacks_upgrade_status ||
+        now_s < due - DAEMON_EXPIRY_NOTICE_S)
+        return;
+    calendar_write_time(due, 0, when);
+    error_set(
+        warning,
+        "%s at %s lacks the coin's upgrade of %s UTC, so it cannot follow the chain after that "
+        "time: upgrade the full node",
+        daemon->client.program.name, daemon->client.shown, when);
 }
 
 // "upgrade_status" describes the last upgrade that the daemon's release knows. A future release
@@ -101,6 +120,7 @@ void activation_read(struct coin_daemon *daemon, struct json_value info)
         (spacing_s == params->spacing && params->bits_rule == BITS_ASERT))
         spacing_s = 0;
     struct json_value status = json_get(info, "upgrade_status");
+    daemon->lacks_upgrade_status = !json_is_object(status);
     daemon->excludes_early_upgrade = excludes_early_upgrade(params, status);
     int64_t time = is_due ? 0 : read_other_time(daemon, status);
     if (time == its->time && spacing_s == its->spacing_s)

@@ -15,6 +15,7 @@
 #include "node/coin/block_template.h"
 #include "node/coin/chain_params.h"
 #include "node/base/limits.h"
+#include "node/io/daemon/program.h"
 #include "node/io/net/loop.h"
 
 // Ends the advice for a daemon that is not running or has just started. A daemon stops itself when
@@ -241,6 +242,9 @@ struct backend_view {
     struct error activation; // a daemon differs from the pool about fast blocks; else empty
     struct daemon_view daemons[LIMIT_DAEMONS]; // only the first daemons_count entries are set
 };
+// The program of the daemon with this URL, as in daemon_view. For any other text: that of the
+// daemon that has sent the last template, or else of the first one.
+const struct daemon_program *backend_program(const struct backend *backend, const char *url);
 // Returns backend_view.is_failing without building the whole view.
 bool backend_is_failing(const struct backend *backend);
 // True if the node only looks for a daemon on its machine, and none has been usable there.

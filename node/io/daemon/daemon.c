@@ -10,6 +10,7 @@
 // The usual port may belong to another coin's daemon, which logs each wrong login, but no call
 // without one. After this pause, the probes need the rest of a minute to try all cookie files.
 #define LOGIN_PAUSE_MS 45000
+#define DETAIL_SIZE    256 // of libcurl's messages
 
 bool daemon_client_init(struct daemon_client *client, const struct backend_daemon_config *config,
                         const struct chain_params *params, struct error *error)
@@ -25,6 +26,7 @@ bool daemon_client_init(struct daemon_client *client, const struct backend_daemo
                          params->daemon_product, (unsigned)params->rpc_port);
     }
     snprintf(client->shown, sizeof(client->shown), "%.127s", client->url.url);
+    client->program = program_guess(params, client->url.url);
     client->needs_conf = config->is_local;
     client->remote_advice = "";
     snprintf(client->usual_url, sizeof(client->usual_url), "%.31s", client->shown);
@@ -63,14 +65,17 @@ void daemon_client_clear(struct daemon_client *client)
 static void describe_refused(const struct daemon_client *client, struct error *error)
 {
     const struct chain_params *params = client->params;
-    const char *with = params->daemon_rpc_option == nullptr ? "" : " with ";
-    const char *option = params->daemon_rpc_option == nullptr ? "" : params->daemon_rpc_option;
-    if (!client->is_local) {
+    const struct daemon_program *program = &client->program;
+    const char *with = program->to_serve == nullptr ? "" : " with ";
+    const char *option = program->to_serve == nullptr ? "" : program->to_serve;
+    if (!client->is_local || !program->is_usual) {
         error_set(error, "connection refused by %s: start %s%s%s, or correct the URL",
-                  client->shown, params->daemon_product, with, option);
-        if (params->daemon_rpc_option != nullptr) // by default it listens only on loopback
-            error_append(error, "; if it runs on another machine or in a container, set rpcbind "
-                                "and rpcallowip in its configuration");
+                  client->shown, program->name, with, option);
+        if (program->to_serve != nullptr) // by default it listens only on loopback
+            error_append(error,
+                         "; if it runs on another machine or in a container, set %s in its "
+                         "configuration",
+                         program->to_listen);
         error_append(error, BACKEND_STOP_ADVICE);
         return;
     }
@@ -90,13 +95,18 @@ static const char *tls_advice(const struct daemon_client *client)
                : "; if the port needs TLS, use an https:// URL";
 }
 
+// True for Bitcoin Core and its descendants, which have rpcallowip and rpcthreads.
+static bool has_core_options(const struct daemon_client *client)
+{
+    return client->program.is_usual && client->program.to_serve != nullptr;
+}
+
 // From release 32, Bitcoin Core closes the connection of a client outside rpcallowip, where earlier
 // releases answer with status 403.
 static void describe_broken(const struct daemon_client *client, const struct http_answer *answer,
                             struct error *error)
 {
-    const struct chain_params *params = client->params;
-    if (answer->is_cut_off && params->daemon_rpc_option != nullptr)
+    if (answer->is_cut_off && has_core_options(client))
         error_set(error,
                   "%s closed the connection without an answer: check that its rpcallowip includes "
                   "this machine, ",
@@ -104,14 +114,16 @@ static void describe_broken(const struct daemon_client *client, const struct htt
     else
         error_set(error, "incomplete or invalid HTTP answer from %s: ", client->shown);
     error_append(error, "start %s if it has stopped, or correct the port (usually %u)%s",
-                 params->daemon_product, (unsigned)params->rpc_port, tls_advice(client));
+                 client->program.name, (unsigned)client->program.port, tls_advice(client));
 }
 
 static void describe_failure(const struct daemon_client *client, const struct http_answer *answer,
                              struct error *error)
 {
-    const char *name = client->params->daemon_product;
+    const char *name = client->program.name;
     const char *url = client->shown;
+    char detail[DETAIL_SIZE]; // it can quote the daemon's certificate or HTTP header
+    rpc_copy_safe(answer->detail != nullptr ? answer->detail : "", detail, sizeof(detail));
     switch (answer->result) {
     case HTTP_OK:
         break;
@@ -130,7 +142,7 @@ static void describe_failure(const struct daemon_client *client, const struct ht
             break;
         }
         error_set(error, "no answer from %s: %s hangs%s; check its log", url, name,
-                  client->params->daemon_rpc_option == nullptr
+                  !has_core_options(client)
                       ? ""
                       : ", or other clients use all its rpcthreads (or rpcmaxconnections, if it "
                         "has that option)");
@@ -146,13 +158,13 @@ static void describe_failure(const struct daemon_client *client, const struct ht
     case HTTP_TLS_FAILED:
         error_set(
             error,
-            "TLS connection to %s failed (%s); if the port has no TLS, use http:// (btcd then "
-            "needs notls=1)",
-            url, answer->detail);
+            "TLS connection to %s failed (%s); if the port has no TLS, use http:// (bchd and btcd "
+            "then need notls=1)",
+            url, detail);
         break;
     case HTTP_PROXY_FAILED:
     case HTTP_FAILED:
-        error_set(error, "call to %s failed: %s", url, answer->detail);
+        error_set(error, "call to %s failed: %s", url, detail);
         break;
     }
 }
@@ -172,31 +184,29 @@ static const char *login_advice(const struct daemon_client *client)
     if (client->cookie_file[0] != '\0')
         return "check that the cookie file belongs to this full node";
     const char *mistake = daemon_conf_login_mistake(client->url.user, client->url.password);
-    return mistake != nullptr ? mistake
-                              : "check rpcuser and rpcpassword, or configure its cookie file";
+    return mistake != nullptr ? mistake : client->program.login_advice;
 }
 
 // Handles answers of the HTTP layer that contain no JSON-RPC. False if there is a body to parse.
 static bool describe_refusal(const struct daemon_client *client, const struct http_answer *answer,
                              struct error *error)
 {
-    const char *name = client->params->daemon_product;
+    const char *name = client->program.name;
     const char *url = client->shown;
     if (answer->status == 401)
         error_set_code(error, ERROR_LOGIN, "%s rejected the user and password: %s", url,
                        login_advice(client));
     else if (answer->status == 403)
-        error_set_code(
-            error, ERROR_DENIED,
-            "%s denies access to this machine or user: check rpcallowip and rpcwhitelist in "
-            "its configuration",
-            url);
+        error_set_code(error, ERROR_DENIED, "%s denies access to this machine or user: check %s",
+                       url,
+                       client->program.is_usual ? "rpcallowip and rpcwhitelist in its configuration"
+                                                : "the HTTP proxy before it");
     else if (is_queue_full(answer))
         error_set(
             error,
             "%s is shutting down or its work queue is full (HTTP %d): if this persists, raise "
-            "rpcthreads and rpcworkqueue in the configuration of %s",
-            url, answer->status, name);
+            "%s in the configuration of %s",
+            url, answer->status, client->program.for_more_calls, name);
     else if (answer->status == 404 && answer->body->size == 0)
         error_set(error, "no RPC at this path of %s (HTTP 404): write the URL of %s without a path",
                   url, name);
@@ -535,18 +545,18 @@ void daemon_describe_rule(const struct daemon_client *client, const char *rule, 
         error_set(error,
                   "%s is not on %s: it requires the consensus rule \"%s\"; write the URL of %s "
                   "on that chain",
-                  client->shown, client->params->name, rule, client->params->daemon_product);
+                  client->shown, client->params->name, rule, client->program.name);
     else
         error_set(error,
                   "%s requires the consensus rule \"%s\", which this version of shoal does not "
                   "support: update shoal, or use %s on the pool's chain",
-                  client->shown, rule, client->params->daemon_product);
+                  client->shown, rule, client->program.name);
 }
 
 void daemon_describe_reply(const struct daemon_client *client, int status, const char *method,
                            const struct rpc_reply *reply, struct error *error)
 {
-    const char *name = client->params->daemon_product;
+    const char *name = client->program.name;
     const char *url = client->shown;
     char rule[RPC_RULE_SIZE];
     if (reply == nullptr)
@@ -554,7 +564,7 @@ void daemon_describe_reply(const struct daemon_client *client, int status, const
             error,
             "answer of %s to %s is not JSON-RPC (HTTP %d): check that this is the RPC port of "
             "%s (usually %u)%s",
-            url, method, status, name, (unsigned)client->params->rpc_port, tls_advice(client));
+            url, method, status, name, (unsigned)client->program.port, tls_advice(client));
     else if (reply->code == RPC_WARMING_UP)
         error_set(error, "the full node at %s is starting: %s" BACKEND_STOP_ADVICE, url,
                   reply->message);

@@ -9,6 +9,7 @@
 #include "node/io/daemon/backend.h"
 #include "node/io/daemon/cookie.h"
 #include "node/io/daemon/local.h"
+#include "node/io/daemon/program.h"
 #include "node/io/daemon/rpc.h"
 #include "node/io/net/lane.h"
 #include "node/io/http/client.h"
@@ -16,6 +17,7 @@
 struct daemon_client {
     struct http_client *http;
     const struct chain_params *params;
+    struct daemon_program program; // a guess until the daemon has named itself
     int64_t connect_timeout_ms;
     struct http_url url;                // with the current user and password
     char shown[128];                    // the URL for messages, truncated if it is long

@@ -163,7 +163,7 @@ void coin_daemon_unanswered(struct coin_daemon *daemon, const struct daemon_answ
         struct error error = error_make(
             "%s at %s gives no answer, which is normal for some minutes in a sync; if it "
             "lasts for hours, check its URL and log, and restart it",
-            daemon->client.params->daemon_product, daemon->client.shown);
+            daemon->client.program.name, daemon->client.shown);
         coin_daemon_fail(daemon, DAEMON_SYNCING, error.text, daemon->is_template_fault);
         return;
     }
@@ -241,7 +241,7 @@ void coin_daemon_describe_slow(const struct coin_daemon *daemon, struct error *e
               "%s at %s is slow: an answer has taken more than %lld s, so new blocks reach miners "
               "late; check its log, the disk and memory of its machine, and whether other programs "
               "use all its RPC connections",
-              config->params->daemon_product, daemon->client.shown,
+              daemon->client.program.name, daemon->client.shown,
               (long long)config->request_timeout_ms / 1000);
 }
 
@@ -355,7 +355,7 @@ static void report_sync(struct coin_daemon *daemon, struct now now)
 {
     const struct backend_config *config = &daemon->backend->config;
     struct error error = error_make("%s at %s is still downloading the chain, ",
-                                    config->params->daemon_product, daemon->client.shown);
+                                    daemon->client.program.name, daemon->client.shown);
     if (daemon->backlog.is_too_long)
         error_append(&error, "%lld blocks behind its headers (block %lld of %lld)",
                      (long long)(daemon->headers_height - daemon->height),

@@ -96,6 +96,7 @@ struct coin_daemon {
     struct daemon_branches branches;
     struct daemon_activation activation;
     bool excludes_early_upgrade; // according to its "upgrade_status"
+    bool lacks_upgrade_status;
     int64_t height;
     int64_t headers_height; // 0 if it does not report it
     struct stall_watch stall;
@@ -109,6 +110,7 @@ struct coin_daemon {
     struct call_slot version_call;
     struct mono_time version_at; // no request before this time
     uint32_t version;            // from getnetworkinfo; 0: unknown
+    bool is_age_logged;          // the log has the warning that it is too old
     bool has_left_bitcoin;       // a release of Bitcoin Knots that refuses Bitcoin's blocks
     enum daemon_relay relay;
     char notice[RPC_MESSAGE_SIZE]; // its warnings, unless they are about the expiry
@@ -320,6 +322,8 @@ void activation_read(struct coin_daemon *daemon, struct json_value info); // inf
 bool activation_disagrees(const struct coin_daemon *daemon); // judged by its last template
 // Empty unless the daemon differs from the pool.
 void activation_describe(const struct coin_daemon *daemon, struct error *warning);
+// Empty unless the upgrade is near or past, and the daemon's release lacks it without expiring.
+void activation_describe_missing(const struct coin_daemon *daemon, struct error *warning);
 
 // templates.c
 void templates_want_on(struct backend *backend, const struct hash256 *tip);

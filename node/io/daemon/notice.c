@@ -16,15 +16,15 @@ void notice_describe_expiry(const struct coin_daemon *daemon, struct error *warn
                   daemon->client.shown);
     else if (daemon->is_expiring || daemon->expiry_s != 0)
         error_set(warning, "%s at %s expires soon and then stops: upgrade the full node",
-                  daemon->client.params->daemon_product, daemon->client.shown);
+                  daemon->client.program.name, daemon->client.shown);
 }
 
 void notice_describe(const struct coin_daemon *daemon, struct error *notice)
 {
     error_clear(notice);
     if (daemon->notice[0] != '\0')
-        error_set(notice, "%s at %s reports \"%s\": check its log",
-                  daemon->client.params->daemon_product, daemon->client.shown, daemon->notice);
+        error_set(notice, "%s at %s reports \"%s\": check its log", daemon->client.program.name,
+                  daemon->client.shown, daemon->notice);
 }
 
 // Knots names a day of UTC in its warning, and expires during that day. The date of Bitcoin Cash
@@ -54,8 +54,6 @@ void notice_read(struct coin_daemon *daemon, struct json_value info)
     daemon->expiry_s = read_expiry_s(daemon, json_get(info, "upgrade_status"), soon);
     if (expires && json_is_text(warnings) && !is_expiring)
         rpc_read_message(warnings, text);
-    for (char *at = text; *at != '\0'; at++)
-        *at = (unsigned char)*at <= '~' ? *at : '?';
     if (is_expiring == daemon->is_expiring && strcmp(text, daemon->notice) == 0)
         return;
     daemon->is_expiring = is_expiring;

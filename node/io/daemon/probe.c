@@ -218,13 +218,15 @@ static void take_info(struct coin_daemon *daemon, const struct rpc_reply *reply)
     }
     if (!lineage_has_name(daemon->backend->config.params, chain)) {
         const struct chain_params *params = daemon->backend->config.params;
+        char name[33];
+        rpc_copy_safe(chain, name, sizeof(name));
         error_set(&error,
-                  "%s is on the chain \"%.32s\", but %s %s (\"%s\"): start %s on that chain, or "
+                  "%s is on the chain \"%s\", but %s %s (\"%s\"): start %s on that chain, or "
                   "correct the URL or the pool file",
-                  daemon->client.shown, chain,
+                  daemon->client.shown, name,
                   daemon->backend->config.is_aux ? "the auxiliary chain of this pool is"
                                                  : "this pool is on",
-                  params->name, params->rpc_chain_names[0], params->daemon_product);
+                  params->name, params->rpc_chain_names[0], daemon->client.program.name);
         coin_daemon_fail(daemon, DAEMON_WRONG_CHAIN, error.text, false);
         return;
     }

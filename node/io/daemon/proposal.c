@@ -50,7 +50,7 @@ bool proposal_fail_over(struct backend *backend, const char *reason)
     if (!has_other)
         return false;
     struct error error = error_make(
-        "%s refused a block made of its own template (%.120s): check its version and its log",
+        "%s refused a block made of its own template (%s): check its version and its log",
         source->client.shown, reason);
     coin_daemon_fail(&backend->daemons[source->index], DAEMON_DOWN, error.text, true);
     return true;
@@ -63,6 +63,7 @@ struct proposal *proposal_new(const struct backend *backend)
     proposal->loop = backend->loop;
     // The credentials are those that have just worked, so the cookie file is not needed.
     proposal->client = (struct daemon_client){.params = client->params,
+                                              .program = client->program,
                                               .connect_timeout_ms = client->connect_timeout_ms,
                                               .url = client->url,
                                               .skips_keys = client->skips_keys};
@@ -96,10 +97,7 @@ void proposal_write(struct proposal *proposal, const uint8_t *block, size_t size
 
 static void settle(struct proposal *proposal, enum proposal_verdict verdict, const char *reason)
 {
-    size_t size = strnlen(reason, sizeof(proposal->reason) - 1);
-    for (size_t i = 0; i < size; i++)
-        proposal->reason[i] = reason[i] >= ' ' && reason[i] <= '~' ? reason[i] : '?';
-    proposal->reason[size] = '\0';
+    rpc_copy_safe(reason, proposal->reason, sizeof(proposal->reason));
     proposal->verdict = verdict;
 }
 

@@ -1,6 +1,8 @@
 #include "node/io/daemon/rpc.h"
-#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include "node/base/memory.h"
+#include "node/base/text/text.h"
 
 void rpc_begin_call(struct json_writer *writer, uint64_t id, const char *method)
 {
@@ -17,18 +19,29 @@ void rpc_end_call(struct json_writer *writer)
     json_end_object(writer);
 }
 
+// The text is cut first, so that half a character at its end is replaced too. Replacements are
+// never longer.
+void rpc_copy_safe(const char *text, char *out, size_t size)
+{
+    char *line = memory_new(size, 1);
+    for (size_t i = 0; i < size - 1 && text[i] != '\0'; i++)
+        line[i] = strchr("\t\n\r", text[i]) != nullptr ? ' ' : text[i];
+    struct buffer safe = buffer_init_fixed(out, size);
+    text_write_safe(&safe, line);
+    write_u8(&safe, '\0');
+    free(line);
+}
+
 void rpc_read_message(struct json_value value, char out[RPC_MESSAGE_SIZE])
 {
-    if (!json_to_text(value, out, RPC_MESSAGE_SIZE)) {
-        struct text_span text = json_raw(value);
-        text.size = text.size < RPC_MESSAGE_SIZE ? text.size : RPC_MESSAGE_SIZE - 1;
-        memcpy(out, text.at, text.size);
-        out[text.size] = '\0';
+    char text[RPC_MESSAGE_SIZE];
+    if (!json_to_text(value, text, sizeof(text))) {
+        struct text_span raw = json_raw(value);
+        raw.size = raw.size < sizeof(text) ? raw.size : sizeof(text) - 1;
+        memcpy(text, raw.at, raw.size);
+        text[raw.size] = '\0';
     }
-    for (char *at = out; *at != '\0'; at++) {
-        if ((unsigned char)*at < ' ' || *at == 0x7f)
-            *at = ' ';
-    }
+    rpc_copy_safe(text, out, RPC_MESSAGE_SIZE);
 }
 
 // An error is an object with code and message; some proxies and old daemons send plain text.
@@ -74,7 +87,8 @@ bool rpc_read_rule(const struct rpc_reply *reply, char rule[RPC_RULE_SIZE])
             strncmp(reply->message, beginnings[i], size) != 0)
             continue;
         const char *name = reply->message + size;
-        snprintf(rule, RPC_RULE_SIZE, "%.*s", (int)strcspn(name, "'. "), name);
+        rpc_copy_safe(name, rule, RPC_RULE_SIZE);
+        rule[strcspn(rule, "'. ")] = '\0';
         return rule[0] != '\0';
     }
     return false;

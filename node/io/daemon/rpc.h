@@ -27,11 +27,15 @@ struct rpc_reply {
     uint64_t id;
     bool is_error;
     int64_t code;                   // error code; 0 if there is none
-    char message[RPC_MESSAGE_SIZE]; // error text, control characters replaced; may be ""
+    char message[RPC_MESSAGE_SIZE]; // error text, from rpc_copy_safe; may be ""
     struct json_value result;       // if not is_error; may be null
 };
 
-// Copies a text for display: bounded, on one line, escapes resolved if they fit.
+// Copies a daemon's text for display: at most size - 1 bytes, on one line, and safe
+// (base/text/text.h). Every text of a daemon that reaches a log, a message or a document passes
+// through here.
+void rpc_copy_safe(const char *text, char *out, size_t size);
+// The same for a JSON value. Escapes are resolved if the text fits.
 void rpc_read_message(struct json_value value, char out[RPC_MESSAGE_SIZE]);
 // False if the value is no reply: not an object, or without result and error. `reply` is valid as
 // long as the document.

@@ -184,10 +184,11 @@ static void read_verdict(struct delivery *delivery, const struct rpc_reply *repl
         settle(delivery, BLOCK_ACCEPTED, "");
         return;
     }
-    if (!json_to_text(reply->result, reason, sizeof(reason))) {
+    if (!json_is_text(reply->result)) {
         settle(delivery, BLOCK_REJECTED, "the full node's answer to submitblock is not a text");
         return;
     }
+    rpc_read_message(reply->result, reason);
     read_reason(delivery, common_word(reason));
 }
 

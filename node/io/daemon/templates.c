@@ -115,9 +115,10 @@ void templates_blame_longpoll(struct coin_daemon *daemon)
         !mono_is_due(daemon->longpoll_free_at, now))
         return;
     // A daemon that pauses after a block looks the same, so only a repetition is worth advice.
+    struct error why = error_make("a long-poll blocks all other calls: raise %s of the daemon",
+                                  daemon->client.program.for_more_calls);
     if (daemon->longpoll_pause_ms > 0)
-        log_no_longpoll(daemon,
-                        "a long-poll blocks all other calls: raise rpcthreads of the daemon");
+        log_no_longpoll(daemon, why.text);
     daemon->longpoll_pause_ms =
         backoff_next(daemon->longpoll_pause_ms, backend->config.return_after_ms, BLAMED_MAX_MS);
     daemon->longpoll_free_at = mono_after(now.mono, daemon->longpoll_pause_ms);
@@ -182,11 +183,11 @@ void templates_describe_oversized(const struct backend *backend, struct error *w
     error_clear(warning);
     if (!templates->is_oversized || templates->current == nullptr || templates->daemon == NO_DAEMON)
         return;
+    const struct daemon_client *client = &backend->daemons[templates->daemon].client;
     error_set(warning,
               "%s at %s offers more transactions than the node can process, so blocks are "
               "empty and earn no fees: add %s to its configuration and restart it",
-              params->daemon_product, backend->daemons[templates->daemon].client.shown,
-              params->daemon_size_option);
+              client->program.name, client->shown, params->daemon_size_option);
 }
 
 static void note_size(struct backend *backend, const struct block_template *fresh)
@@ -288,13 +289,15 @@ static void describe_job(const struct template_job *job, const struct daemon_cli
         return;
     }
     if (job->result == TEMPLATE_RULES_UNKNOWN) {
-        daemon_describe_rule(client, job->rule, error);
+        char rule[sizeof(job->rule)];
+        rpc_copy_safe(job->rule, rule, sizeof(rule));
+        daemon_describe_rule(client, rule, error);
         return;
     }
-    error_set(
-        error, "invalid block template from %s: %s (%s): check that it is an up-to-date %s on %s",
-        client->shown, template_result_text(job->result), job->field != nullptr ? job->field : "-",
-        job->params->daemon_product, job->params->name);
+    error_set(error,
+              "invalid block template from %s: %s (%s): check that it is an up-to-date %s on %s",
+              client->shown, template_result_text(job->result),
+              job->field != nullptr ? job->field : "-", client->program.name, job->params->name);
 }
 
 static void receive_job(struct backend *backend, struct template_job *job)

@@ -148,7 +148,7 @@ static void check_mismatch(struct backend *backend, struct mono_time now)
         daemon_call_is_pending(&templates->get.call) || templates->get_job != nullptr)
         return;
     struct error error = error_make("the templates of %s do not build on its own tip: restart %s",
-                                    daemon->client.shown, backend->config.params->daemon_product);
+                                    daemon->client.shown, daemon->client.program.name);
     coin_daemon_fail(daemon, DAEMON_DOWN, error.text, true);
 }
 

@@ -40,8 +40,10 @@ void version_describe(const struct coin_daemon *daemon, struct error *warning)
     const struct chain_params *params = daemon->backend->config.params;
     char own[VERSION_SIZE], least[VERSION_SIZE];
     error_clear(warning);
-    if (daemon->version == 0 || daemon->version >= params->daemon_version_min)
+    if (daemon->version == 0 || daemon->version >= params->daemon_version_min) {
+        activation_describe_missing(daemon, warning);
         return;
+    }
     write_version(params, daemon->version, own);
     write_version(params, params->daemon_version_min, least);
     error_set(warning,
@@ -81,6 +83,15 @@ static bool has_left_bitcoin(const struct chain_params *params, struct json_valu
     return is_main_chain && release != nullptr && strcmp(release, first) >= 0;
 }
 
+static void take_program(struct coin_daemon *daemon, struct json_value info)
+{
+    char name[RPC_MESSAGE_SIZE];
+    if (!json_is_text(json_get(info, "subversion")))
+        return;
+    rpc_read_message(json_get(info, "subversion"), name);
+    daemon->client.program = program_identify(daemon->client.params, name);
+}
+
 static void take_relay(struct coin_daemon *daemon, struct json_value info)
 {
     enum daemon_relay relay = rpc_is_blocks_only(info) ? RELAY_BLOCKS_ONLY : RELAY_ALL;
@@ -93,20 +104,27 @@ static void take_relay(struct coin_daemon *daemon, struct json_value info)
     daemon->relay = relay;
 }
 
+static void log_age(struct coin_daemon *daemon)
+{
+    struct error warning;
+    version_describe(daemon, &warning);
+    if (error_is_set(&warning) && !daemon->is_age_logged)
+        log_event(daemon->backend->env->log, LOG_WARN, "backend", "coin daemon is too old",
+                  LOG_TEXT("daemon", daemon->client.shown), LOG_TEXT("problem", warning.text));
+    daemon->is_age_logged = error_is_set(&warning);
+}
+
 static void take_version(struct coin_daemon *daemon, uint32_t version)
 {
     const struct backend *backend = daemon->backend;
-    struct error warning;
     if (version == 0)
         daemon->version_at = mono_after(net_loop_now(backend->loop).mono, AFTER_REFUSAL_MS);
-    if (version == daemon->version)
-        return;
-    daemon->version = version;
-    backend_wake(daemon->backend); // its rank may have changed
-    version_describe(daemon, &warning);
-    if (error_is_set(&warning))
-        log_event(backend->env->log, LOG_WARN, "backend", "coin daemon is too old",
-                  LOG_TEXT("daemon", daemon->client.shown), LOG_TEXT("problem", warning.text));
+    if (version != daemon->version) {
+        daemon->version = version;
+        daemon->is_age_logged = false;
+        backend_wake(daemon->backend); // its rank may have changed
+    }
+    log_age(daemon);
 }
 
 void version_refuse(struct coin_daemon *daemon)
@@ -131,6 +149,7 @@ static void on_version(void *context, const struct daemon_answer *answer)
         json = daemon_parse_reply(&daemon->client, answer, method, &reply, &error);
     struct json_value info =
         json != nullptr ? reply.result : (struct json_value){.document = nullptr};
+    take_program(daemon, info);
     take_version(daemon, read_version(daemon->client.params, info));
     daemon->has_left_bitcoin = has_left_bitcoin(daemon->client.params, info);
     if (json_is_object(info) || daemon->relay != RELAY_BLOCKS_ONLY) // an error shows no change

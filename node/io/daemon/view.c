@@ -86,6 +86,14 @@ static void view_daemon(const struct coin_daemon *daemon, struct now now, struct
     notice_describe(daemon, &view->notice);
 }
 
+const struct daemon_program *backend_program(const struct backend *backend, const char *url)
+{
+    size_t chosen = backend->templates.daemon == NO_DAEMON ? 0 : backend->templates.daemon;
+    for (size_t i = 0; i < backend->config.daemons_count; i++)
+        chosen = strcmp(backend->daemons[i].client.shown, url) == 0 ? i : chosen;
+    return &backend->daemons[chosen].client.program;
+}
+
 bool backend_is_failing(const struct backend *backend)
 {
     for (size_t i = 0; i < backend->config.daemons_count; i++) {

@@ -123,15 +123,16 @@ static bool fail(struct rpc_client *client, const char *text)
 static bool check_chain(struct rpc_client *client, struct pool_daemon_state *state)
 {
     const struct chain_params *chain = client->daemon.params;
-    char name[64] = "none";
+    char name[RPC_MESSAGE_SIZE] = "none";
     bool is_downloading = false;
     if (!call(client, "getblockchaininfo", nullptr, 0))
         return false;
-    json_to_text(json_get(client->result, "chain"), name, sizeof(name));
+    if (json_is_text(json_get(client->result, "chain")))
+        rpc_read_message(json_get(client->result, "chain"), name);
     if (!lineage_has_name(chain, name))
         return error_set(
             client->error,
-            "the full node runs the chain \"%.60s\", but the pool uses %s; correct the URL or the "
+            "the full node runs the chain \"%s\", but the pool uses %s; correct the URL or the "
             "chain",
             name, chain->name);
     if (!json_to_i64(json_get(client->result, "blocks"), &state->height))

@@ -2,6 +2,7 @@
 #include <inttypes.h>
 #include "node/io/daemon/local.h"
 #include "node/view/work/borrowing.h"
+#include "node/view/work/daemons.h"
 #include "node/view/node/network.h"
 #include "node/view/miners/own_miners.h"
 #include "node/view/state.h"
@@ -155,7 +156,7 @@ static void describe_miner(const struct view *view, bool is_private, struct chec
 static void describe_install(const struct view *view, const struct view_borrowing *borrowing,
                              struct checklist_step *step)
 {
-    const char *product = view->pool->chain->daemon_product;
+    const char *product = view_daemon_program(view, COIN_OWN, "").name;
     if (borrowing->own >= OWN_DAEMON_SYNCING || has_reached(view, FIRST_SYNC) ||
         has_reached(view, FIRST_DAEMON)) {
         step->state = "done";

@@ -142,5 +142,5 @@ const char *problem_coin_title(const struct problem_search *search, enum coin co
 
 const char *problem_daemon_product(const struct problem_search *search, enum coin coin)
 {
-    return pool_coins_chain(search->view->pool, coin)->daemon_product;
+    return view_daemon_program(search->view, coin, "").name;
 }

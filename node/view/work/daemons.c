@@ -58,7 +58,7 @@ void view_backend(const struct view *view, enum coin coin, struct backend *backe
         error_set(&local->error,
                   "%s no longer runs at %s: start it again, as a service that starts with the "
                   "machine; if it has moved, enter its URL in Settings" BACKEND_STOP_ADVICE,
-                  chain->daemon_product, local->url);
+                  view_daemon_program(view, coin, "").name, local->url);
     else if (local->state == DAEMON_DOWN && view_daemon_is_foreign(view, coin, local))
         error_set_code(
             &local->error, local->error.code,
@@ -133,6 +133,13 @@ void view_daemons(const struct view *view, enum coin coin, struct view_daemons *
     }
 }
 
+struct daemon_program view_daemon_program(const struct view *view, enum coin coin, const char *url)
+{
+    const struct backend *backend = backend_of(view, coin);
+    return backend != nullptr ? *backend_program(backend, url)
+                              : program_guess(pool_coins_chain(view->pool, coin), "");
+}
+
 struct view_quote view_quote(const char *foreign)
 {
     struct view_quote quote = {""};
@@ -160,7 +167,7 @@ struct view_self_check view_self_check(const struct view *view, enum coin coin)
     return (struct view_self_check){
         .state = view_self_check_states[result->state],
         .program = chain->daemon_name,
-        .product = chain->daemon_product,
+        .product = view_daemon_program(view, coin, result->daemon).name,
         .is_answered = result->state != SELF_CHECK_NOT_YET,
         .checked_at = result->checked_at,
         .daemon = result->daemon,

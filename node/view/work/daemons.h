@@ -39,6 +39,8 @@ struct view_daemons {
     int64_t reminder_s;          // with an expiry: the Unix time of the latest reminder that is due
 };
 void view_daemons(const struct view *view, enum coin coin, struct view_daemons *daemons);
+// As backend_program; without a daemon, the usual program of the coin.
+struct daemon_program view_daemon_program(const struct view *view, enum coin coin, const char *url);
 
 // Text from a daemon or a miner, without control characters, and cut to leave room for the advice.
 struct view_quote {
@@ -52,7 +54,7 @@ extern const char *const view_self_check_states[VIEW_SELF_CHECK_STATES_COUNT];
 // The last test block that a daemon has checked (docs/reference/full-nodes.md#the-self-check).
 struct view_self_check {
     const char *state;             // one of view_self_check_states
-    const char *program, *product; // daemon_name and daemon_product of the chain
+    const char *program, *product; // daemon_name of the chain, and the name of the program
     bool is_answered;              // else the members below are empty
     struct wall_time checked_at;
     const char *daemon; // its URL

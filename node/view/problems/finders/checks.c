@@ -54,7 +54,7 @@ static enum finding find_refusing_daemon(struct problem_search *search)
     if (check->state != SELF_CHECK_REFUSED || check->user[0] != '\0')
         return await_check(search);
     write_format(&search->text, "One %s refused a test block of this node. Its address is %s.",
-                 problem_daemon_product(search, coin), check->daemon);
+                 view_daemon_program(search->view, coin, check->daemon).name, check->daemon);
     write_format(
         &search->advice,
         "Reason: %s. Mining continues with another full node. Update this one, or remove it "

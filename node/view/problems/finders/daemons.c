@@ -119,10 +119,12 @@ static enum finding add_stall(struct problem_search *search)
 {
     write_format(&search->text, "The sync of %s has made no progress for %d hours.",
                  problem_daemon_product(search, search->coin), STALL_HOURS);
-    write_text(&search->advice,
-               "Check its log. If it restarts again and again, it probably lacks memory: lower its "
-               "dbcache. If it hangs, restart it. Otherwise check its version, free disk space and "
-               "network connection.");
+    write_format(
+        &search->advice,
+        "Check its log. If it restarts again and again, it probably lacks memory: lower its "
+        "%s. If it hangs, restart it. Otherwise check its version, free disk space and "
+        "network connection.",
+        view_daemon_program(search->view, search->coin, "").for_cache);
     return problem_add(search, (struct view_problem){});
 }
 

@@ -522,9 +522,9 @@ WORLD_TEST(block_that_the_daemon_cannot_decode_is_refused)
     struct scene scene = begin(world);
     coin_daemon_script_proposals(
         scene.daemon,
-        (struct proposal_script){.count = 2, .text = "Block decode failed \xc3\xa4", .code = -22});
+        (struct proposal_script){.count = 2, .text = "Block decode failed \xc2\x9b!", .code = -22});
     offer(world, scene.rig);
-    assert_contains(shoal_log(scene.node), "Block decode failed ??");
+    assert_contains(shoal_log(scene.node), "Block decode failed ?!");
     assert_false(has_work(scene.node));
 }
 

@@ -346,7 +346,7 @@ UNIT_TEST(backend_may_be_freed_at_any_moment)
 static void assert_rules(const struct chain_params *params, const char *expected)
 {
     char text[64] = "";
-    const struct daemon_client client = {.params = params};
+    const struct daemon_client client = {.params = params, .program = program_guess(params, "")};
     struct buffer out = buffer_init_fixed(text, sizeof(text) - 1);
     struct json_writer writer = json_writer_init(&out);
     json_begin_object(&writer, nullptr);

@@ -104,9 +104,9 @@ UNIT_TEST(longpolls_that_take_the_last_thread_pause_longer_each_time)
     fake_daemon_settings(harness.daemons[0])->has_no_wait = true;
     harness_start(&harness);
     take_the_last_thread(&harness);
-    assert_int_equal(test_log_count(&harness.lines, "raise rpcthreads of the daemon"), 0);
+    assert_int_equal(test_log_count(&harness.lines, "blocks all other calls"), 0);
     take_the_last_thread(&harness);
-    assert_int_equal(test_log_count(&harness.lines, "raise rpcthreads of the daemon"), 1);
+    assert_int_equal(test_log_count(&harness.lines, "blocks all other calls"), 1);
     size_t begun = fake_daemon_longpolls_begun(harness.daemons[0]);
     harness_run_for(&harness, harness.config.return_after_ms * 3 / 2);
     assert_int_equal(harness.template_height, 13);
@@ -139,7 +139,7 @@ UNIT_TEST(longpoll_is_not_to_blame_for_a_daemon_that_hangs)
     harness_run_until(&harness, has_longpoll_waiting);
     assert_true(fake_daemon_longpolls_begun(harness.daemons[0]) > begun);
     assert_true(harness_daemon_view(&harness, 0).has_longpoll);
-    assert_int_equal(test_log_count(&harness.lines, "raise rpcthreads of the daemon"), 0);
+    assert_int_equal(test_log_count(&harness.lines, "blocks all other calls"), 0);
     harness_clear(&harness);
 }
 

@@ -207,7 +207,7 @@ UNIT_TEST(warnings_are_passed_on_without_the_advice_to_ignore_the_expiry)
     // The text reverses its direction on purpose. NOLINTNEXTLINE(misc-misleading-bidirectional)
     view = warn(&harness, "Disk\nspace \xe2\x80\xae is low!");
     assert_string_equal(view.warning.text, "");
-    assert_non_null(strstr(view.notice.text, "reports \"Disk space ??? is low!\""));
+    assert_non_null(strstr(view.notice.text, "reports \"Disk space ? is low!\""));
     assert_string_equal(warn(&harness, "").notice.text, "");
     assert_string_equal(warn(&harness, nullptr).notice.text, "");
     assert_int_equal(test_log_count(&harness.lines, "coin daemon reports a warning"), 2);
