@@ -12,8 +12,8 @@
 #define AUTHORIZATION_MAX 1024
 
 // A request without an answer yet, such as a long poll.
-struct held_request {
-    struct held_request *next;
+struct open_call {
+    struct open_call *next;
     uint64_t ticket;
     struct now arrived;
     size_t size;
@@ -30,9 +30,9 @@ struct http {
     struct daemon *daemon;
     // Expected value of the header field; empty: no authentication
     char authorization[AUTHORIZATION_MAX];
-    struct held_request *running; // each has a thread, and is checked repeatedly
-    struct held_request *waiting; // for a thread, oldest first
-    struct mono_time check_at;    // of the next check
+    struct open_call *running; // each has a thread, and is checked repeatedly
+    struct open_call *waiting; // for a thread, oldest first
+    struct mono_time check_at; // of the next check
 };
 
 // Compares in constant time.
@@ -67,7 +67,7 @@ static enum rpc_outcome call_rpc(struct http *http, const struct rpc_request *re
 }
 
 // Passes a held request to the RPC; true if it is answered.
-static bool call_again(struct http *http, const struct held_request *held)
+static bool call_again(struct http *http, const struct open_call *held)
 {
     struct buffer text;
     struct rpc_request request = {held->body, held->size, held->arrived};
@@ -82,9 +82,9 @@ static bool call_again(struct http *http, const struct held_request *held)
 
 static void call_held(struct http *http)
 {
-    struct held_request **at = &http->running;
+    struct open_call **at = &http->running;
     while (*at != nullptr) {
-        struct held_request *held = *at;
+        struct open_call *held = *at;
         if (!call_again(http, held)) {
             at = &held->next;
             continue;
@@ -98,15 +98,15 @@ static void call_held(struct http *http)
 static bool has_free_thread(const struct http *http)
 {
     size_t busy = 0;
-    for (const struct held_request *held = http->running; held != nullptr; held = held->next)
+    for (const struct open_call *held = http->running; held != nullptr; held = held->next)
         busy++;
     return http->daemon->threads == 0 || busy < http->daemon->threads;
 }
 
-static void hold(struct http *http, struct held_request **at, uint64_t ticket,
+static void hold(struct http *http, struct open_call **at, uint64_t ticket,
                  const struct rpc_request *call)
 {
-    struct held_request *held = memory_new(1, sizeof *held + call->size);
+    struct open_call *held = memory_new(1, sizeof *held + call->size);
     held->ticket = ticket;
     held->arrived = call->arrived;
     held->size = call->size;
@@ -127,7 +127,7 @@ static void end_request(struct http *http)
 // Gives a free thread to the oldest request without one. The next turn continues.
 static void start_waiting(struct http *http)
 {
-    struct held_request *held = http->waiting;
+    struct open_call *held = http->waiting;
     if (held == nullptr || !has_free_thread(http))
         return;
     http->waiting = held->next;
@@ -161,7 +161,7 @@ static void on_request(void *context, const struct http_request *request, struct
         return;
     }
     if (http->waiting != nullptr || !has_free_thread(http)) {
-        struct held_request **last = &http->waiting;
+        struct open_call **last = &http->waiting;
         while (*last != nullptr)
             last = &(*last)->next;
         hold(http, last, request->ticket, &call);
@@ -243,9 +243,9 @@ struct http *http_open(struct net_loop *loop, struct daemon *daemon,
     return nullptr;
 }
 
-static void free_held(struct held_request *held)
+static void free_held(struct open_call *held)
 {
-    for (struct held_request *next; held != nullptr; held = next) {
+    for (struct open_call *next; held != nullptr; held = next) {
         next = held->next;
         free(held);
     }

@@ -29,9 +29,14 @@ async function reload({ node, config }, round) {
     const sessions = () => node.process.events()
         .filter(({ event }) => event === 'using this coin daemon for templates').length;
     const before = sessions();
+    const began = performance.now();
     writeFileSync(config, `daemon-poll = ${6 + round}\n`);
     checkEqual('the node reloads', (await shoal('reload', '--data', node.data)).code, 0);
     await waitFor('a new connection to the daemon', WAIT_S, () => sessions() > before);
+    await waitFor('a template from that connection', WAIT_S, async () => {
+        const sinceMs = performance.now() - began;
+        return (await node.ask('status')).daemons.template_age_ms < sinceMs;
+    });
 }
 
 async function begin(name) {
