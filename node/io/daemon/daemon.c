@@ -73,9 +73,9 @@ static void describe_refused(const struct daemon_client *client, struct error *e
                   client->shown, program->name, with, option);
         if (program->to_serve != nullptr) // by default it listens only on loopback
             error_append(error,
-                         "; if it runs on another machine or in a container, set %s in its "
+                         "; if it runs on another machine or in a container, %s in its "
                          "configuration",
-                         program->to_listen);
+                         program->listen_advice);
         error_append(error, BACKEND_STOP_ADVICE);
         return;
     }

@@ -27,7 +27,7 @@ static struct daemon_program describe(const struct chain_params *params, const c
                                        .port =
                                            params->coin != nullptr ? OTHER_PORT : OTHER_TEST_PORT,
                                        .to_serve = "rpcuser, rpcpass and notls=1",
-                                       .to_listen = "rpclisten",
+                                       .listen_advice = "set rpclisten",
                                        .login_advice = "check rpcuser and rpcpass",
                                        .for_more_calls = "rpcmaxclients",
                                        .for_cache = "utxocachemaxsize"};
@@ -36,7 +36,7 @@ static struct daemon_program describe(const struct chain_params *params, const c
         .is_usual = true,
         .port = params->rpc_port,
         .to_serve = params->daemon_rpc_option,
-        .to_listen = "rpcbind and rpcallowip",
+        .listen_advice = "set rpcbind and rpcallowip",
         .login_advice = "check rpcuser and rpcpassword, or configure its cookie file",
         .for_more_calls = "rpcthreads and rpcworkqueue",
         .for_cache = "dbcache"};

@@ -10,8 +10,8 @@ struct daemon_program {
     bool is_usual; // the chain's daemon_product
     uint16_t port; // of its RPC, by default
     // Each text names options.
-    const char *to_serve;  // enable RPC; nullptr: it is always enabled, on all addresses
-    const char *to_listen; // open RPC to other machines
+    const char *to_serve;      // enable RPC; nullptr: it is always enabled, on all addresses
+    const char *listen_advice; // how to open RPC to other machines
     const char *login_advice;
     const char *for_more_calls; // raise the limit of simultaneous calls
     const char *for_cache;
