@@ -289,6 +289,11 @@ void network_set_first_node(struct network *network, bool is_first_node)
     network->config.is_first_node = is_first_node;
 }
 
+void network_set_needs_peers(struct network *network, bool needs_peers)
+{
+    network->config.needs_peers = needs_peers;
+}
+
 bool network_has_peer(const struct network *network)
 {
     return network->open_count > 0;

@@ -105,14 +105,15 @@ struct network_config {
     struct endpoint public_ipv6;
     bool has_ipv4; // a UDP socket of this family
     bool has_ipv6;
-    bool is_proxied;     // dials go through a proxy, which is slow and hides this node
-    bool is_crowded;     // see dht.h
-    bool has_rendezvous; // find nodes in the mainline DHT; begins with network_set_topic_block
-    bool is_entry_point; // advertise this node as an entry point
-    bool serves_miners;  // advertise that this node gives work to miners of others
-    bool is_first_node;  // --first-node: first node of a new pool, synced without peers
-    bool was_synced;     // the previous process was synced a moment ago
-    bool needs_peers;    // after an `alone` event, the node must sync with a peer again
+    bool is_proxied;        // dials go through a proxy, which is slow and hides this node
+    bool is_crowded;        // see dht.h
+    bool has_rendezvous;    // find nodes in the mainline DHT; begins with network_set_topic_block
+    bool is_entry_point;    // advertise this node as an entry point
+    bool serves_miners;     // advertise that this node gives work to miners of others
+    bool is_first_node;     // --first-node: first node of a new pool, synced without peers
+    bool was_synced;        // the previous process was synced a moment ago
+    bool needs_peers;       // after an `alone` event, the node must sync with a peer again
+    uint32_t window_levels; // only this many levels count as work; 0: all do
     // Coin level of the newest change of rules that this node implements; 0: none.
     uint32_t switch_level;
     uint32_t switch_ahead_max; // levels; a peer's claim of a later change is ignored
@@ -225,6 +226,7 @@ bool network_is_synced(const struct network *network);
 // (docs/protocol/protocol.md, section 9, The same chain). A first node is never apart.
 bool network_is_apart(const struct network *network);
 void network_set_first_node(struct network *network, bool is_first_node);
+void network_set_needs_peers(struct network *network, bool needs_peers);
 // True if a peer has a public address that is none of this node's, and not in the IPv6 /56 of one.
 // `local` lists the addresses of the machine; the network adds those that it has learned.
 bool network_has_outside_peer(const struct network *network, const struct ip *local, size_t count);

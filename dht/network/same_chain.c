@@ -4,28 +4,42 @@
 //
 // Equal work counts like the same link. After an idle window, no chain has recent work, so no node
 // fetches another's, and only a new link joins them. Work ages without a new link, so nodes with
-// different links tell each other of each change in their work.
+// different links tell each other of each change in their work. A claim that is a whole window old
+// needs no such update.
 #include "dht/network/state.h"
+
+#define APART_LOOK_MS 1000 // miners wait for the result
 
 static bool applies(const struct network *network)
 {
     return network->config.membership->is_private;
 }
 
-static bool shares_chain(const struct stream *stream)
+static bool has_equal_work(const struct network *network, const struct chain_tip *claim)
 {
-    const struct chain_tip *own = &stream->network->tip;
-    return stream->phase == STREAM_OPEN && (hash_equal(&stream->tip.id, &own->id) ||
-                                            u256_compare(&stream->tip.work, &own->work) == 0);
+    const uint64_t window = network->config.window_levels;
+    bool has_aged = window > 0 && claim->level > 0 && claim->level + window <= network->tip.level;
+    return has_aged ? u256_is_zero(&network->tip.work)
+                    : u256_compare(&claim->work, &network->tip.work) == 0;
 }
 
-static bool is_chain_shared(const struct network *network)
+struct comparison {
+    bool is_shared;
+    bool has_other_link; // a peer has another best link
+};
+
+static struct comparison compare_tips(const struct network *network)
 {
+    struct comparison found = {};
     for (size_t i = 0; i < network->streams_count; i++) {
-        if (shares_chain(network->summaries[i].stream))
-            return true;
+        const struct stream *stream = network->summaries[i].stream;
+        if (stream->phase != STREAM_OPEN)
+            continue;
+        bool is_same = hash_equal(&stream->tip.id, &network->tip.id);
+        found.is_shared |= is_same || has_equal_work(network, &stream->tip);
+        found.has_other_link |= !is_same;
     }
-    return false;
+    return found;
 }
 
 void network_same_chain_init(struct network *network, struct now now)
@@ -50,11 +64,14 @@ void network_same_chain_follow(struct network *network, struct now now)
     struct same_chain *state = &network->same_chain;
     if (!applies(network))
         return;
-    bool is_shared = is_chain_shared(network), was_apart = state->is_apart;
-    state->look_at = is_shared || !network_has_peer(network)
-                         ? MONO_NEVER
-                         : mono_min(state->look_at, mono_after(now.mono, HELLO_AGAIN_MS));
-    state->apart_at = is_shared || network->config.is_first_node
+    const struct comparison peers = compare_tips(network);
+    bool was_apart = state->is_apart;
+    state->look_at =
+        peers.has_other_link
+            ? mono_min(state->look_at,
+                       mono_after(now.mono, was_apart ? APART_LOOK_MS : HELLO_AGAIN_MS))
+            : MONO_NEVER;
+    state->apart_at = peers.is_shared || network->config.is_first_node
                           ? MONO_NEVER
                           : mono_min(state->apart_at, mono_after(now.mono, NETWORK_ALONE_MS));
     state->is_apart = mono_is_due(state->apart_at, now);

@@ -241,6 +241,7 @@ void mining_configure(struct mining *mining)
     miners_configure_devices(&mining->miners);
     daemons_configure(&mining->coins[COIN_OWN].daemons);
     borrower_configure(mining->borrower);
+    swarm_follow_site(mining->swarm);
     feeds_configure(mining->miners.feeds, mining->core->config);
 }
 

@@ -243,6 +243,20 @@ static void log_begin(struct swarm *swarm)
               LOG_BOOL("private", swarm->membership.is_private));
 }
 
+static bool needs_peers(const struct swarm *swarm)
+{
+    return swarm->core->is_built_in || !config_is_site(swarm->core->config);
+}
+
+void swarm_follow_site(struct swarm *swarm)
+{
+    if (swarm->network == nullptr)
+        return;
+    network_set_needs_peers(swarm->network, needs_peers(swarm));
+    network_set_first_node(swarm->network, swarm_is_first_node(swarm));
+    swarm->events.changed(swarm->events.context);
+}
+
 static void begin(struct swarm *swarm)
 {
     const struct config *config = swarm->core->config;
@@ -266,7 +280,8 @@ static void begin(struct swarm *swarm)
         .serves_miners = config->stratum_public,
         .is_first_node = swarm_is_first_node(swarm),
         .was_synced = swarm_is_continued(swarm) || swarm_contact_continues(swarm),
-        .needs_peers = swarm->core->is_built_in || !config_is_site(config),
+        .needs_peers = needs_peers(swarm),
+        .window_levels = swarm->core->pool->version >= 3 ? swarm->core->pool->window_blocks : 0,
         .switch_level = swarm_rules_switch(swarm),
         .switch_ahead_max = SWITCH_AHEAD_S / swarm->core->pool->chain->spacing,
         .inbound_max = config->peer_inbound,

@@ -94,6 +94,8 @@ void swarm_free(struct swarm *swarm);
 void swarm_turn_ended(struct swarm *swarm, struct now now);
 // Sends new shares to the peers. swarm_turn_ended does so, too.
 void swarm_flush(struct swarm *swarm);
+// Call it after a reload, which can make the node part of a site, or end that.
+void swarm_follow_site(struct swarm *swarm);
 
 #define SWARM_ADVICE_SIZE 1300 // fits the longest advice
 

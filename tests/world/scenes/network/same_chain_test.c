@@ -110,7 +110,8 @@ WORLD_TEST(owner_is_told_until_a_peer_has_the_chain_again)
 WORLD_TEST(member_that_is_apart_prefers_its_fall_back_pool)
 {
     struct foreign_pool *other = foreign_pool_new(world, "other");
-    struct club club = begin(world, SECRET "\nupstream-url = other:3333", "");
+    struct club club =
+        begin(world, SECRET "\nupstream-url = other:3333\nupstream-user = ana.{worker}", "");
     narrow_line(&club);
     world_until(world, rig_works_on(club.rigs[0], foreign_pool_tip(other)), 3 * MINUTE);
     assert_true(has_choice(club.nodes[0], "solo", "apart"));
@@ -171,4 +172,33 @@ WORLD_TEST(idle_members_with_different_links_mine_for_the_pool)
         assert_true(both_have(&club, "pool"));
         assert_string_equal(text_at(shoal_ask(club.nodes[0], "status"), "tip.id"), link);
     }
+}
+
+// The others have last told each other of their work when it was new.
+WORLD_TEST(newcomer_of_an_idle_club_gets_jobs_for_the_pool)
+{
+    struct club club = begin(world, SECRET, "");
+    for (int i = 0; i < 2 * WINDOW_BLOCKS; i++) {
+        coin_daemon_mine(club.scene.daemon, 1);
+        world_advance(world, MINUTE);
+    }
+    struct shoal *third = scene_add_node(&club.scene, "third");
+    shoal_configure(third, SECRET);
+    shoal_seed(third, club.nodes[0]);
+    shoal_start(third);
+    world_until(world, has_choice(third, "pool", nullptr), 10 * SECOND);
+    world_advance(world, HOUR);
+    assert_true(has_choice(third, "pool", nullptr) && both_have(&club, "pool"));
+}
+
+WORLD_TEST(reload_ends_the_rules_of_a_site)
+{
+    struct club club = begin(world, SECRET, "site = 1");
+    shoal_stop(club.nodes[0]);
+    world_advance(world, 5 * MINUTE);
+    assert_true(has_choice(club.nodes[1], "pool", nullptr));
+    shoal_configure(club.nodes[1], "site = 0");
+    shoal_reload(club.nodes[1]);
+    world_until(world, has_choice(club.nodes[1], "solo", nullptr), SECOND);
+    world_until(world, has_choice(club.nodes[1], "solo", "alone"), 3 * MINUTE);
 }
