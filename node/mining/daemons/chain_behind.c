@@ -105,6 +105,17 @@ static struct mono_time lead_start(const struct chain_behind *behind,
     return dated.ms > behind->tip_at.ms ? dated : behind->tip_at;
 }
 
+// A tip counts from its arrival, because a fast clock makes every header look old. But a restart, a
+// change to a daemon that is no further, or a single late block must not make a dead chain young.
+static void date_tip(struct chain_behind *behind, bool is_no_progress,
+                     const struct header_node *tip, struct now now)
+{
+    bool is_first_sign = behind->is_still && !behind->has_late_tip;
+    bool is_by_header = tip != nullptr && (is_no_progress || is_first_sign);
+    behind->tip_at = mono_after(now.mono, is_by_header ? -header_age_ms(tip, now) : 0);
+    behind->has_late_tip = is_first_sign && !is_no_progress;
+}
+
 static enum behind_state judge_own(struct chain_behind *behind,
                                    const struct behind_evidence *evidence, struct now now)
 {
@@ -115,10 +126,10 @@ static enum behind_state judge_own(struct chain_behind *behind,
         hash_equal(&best->id, prev) ? best : header_chain_find(headers, prev);
     if (tip == nullptr && !header_chain_has(headers, prev))
         return behind->state; // its header is still being fetched
+    int64_t height_before = behind->height;
     bool is_first = hash_is_zero(&behind->tip), has_new_tip = follow_tip(behind, evidence);
-    if (is_first || has_new_tip) // a restart of the node must not make an old tip young
-        behind->tip_at.ms =
-            now.mono.ms - (is_first && tip != nullptr ? header_age_ms(tip, now) : 0);
+    if (is_first || has_new_tip)
+        date_tip(behind, is_first || behind->height <= height_before, tip, now);
     behind->is_still = !is_test_chain(evidence) && now.mono.ms - behind->tip_at.ms >=
                                                        still_ms(evidence->core->pool->chain, best);
     if (has_new_tip && is_test_chain(evidence) && !is_on_best_branch(headers, behind->height, prev))

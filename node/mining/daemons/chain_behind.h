@@ -40,8 +40,9 @@ struct chain_behind {
     // Height of the best header, or of the highest auxiliary tip named by a share since the
     // daemon's last new tip.
     int64_t pool_height;
-    bool is_on_fork; // the daemon refuses a branch that is far ahead; its rules may be wrong
-    bool is_still;   // on a main network: no new tip for 18 block times, and for 45 minutes
+    bool is_on_fork;   // the daemon refuses a branch that is far ahead; its rules may be wrong
+    bool is_still;     // on a main network: no new tip for 18 block times, and for 45 minutes
+    bool has_late_tip; // its last tip came while it was still
     // PROVEN on a main network, by the work of six levels, with a tip that is over 30 minutes old
     bool is_stalled;
     struct mono_time tip_at; // when its last tip came from the coin's network; 0: none yet

@@ -119,3 +119,21 @@ WORLD_TEST(lender_that_is_one_block_ahead_takes_over)
     mainnet_daemon_follow(stalled, net.daemon);
     world_until(world, mainnet_reports(net.peer, "choice.source", "daemon"), MINUTE);
 }
+
+WORLD_TEST(neither_a_lower_full_node_nor_one_old_block_ends_the_pause)
+{
+    struct mainnet net = prepare_club(world, MAINNET_LITECOIN);
+    struct mainnet_daemon *lower = mainnet_daemon_copy(net.daemon, "lower");
+    mainnet_start(&net);
+    assert_stalls_after(&net, 45 * MINUTE);
+    shoal_configure(net.node, "daemon = http://lower");
+    shoal_reload(net.node);
+    for (int gets_old_block = 0; gets_old_block < 2; gets_old_block++) {
+        if (gets_old_block)
+            mainnet_daemon_follow(lower, net.daemon);
+        stall(&net, 2 * MINUTE);
+        assert_true(mainnet_reports(net.node, "choice.jobs", "solo"));
+    }
+    mainnet_daemon_mine(lower);
+    world_until(world, mainnet_reports(net.node, "choice.jobs", "pool"), 5 * SECOND);
+}
