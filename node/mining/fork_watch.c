@@ -1,7 +1,7 @@
 #include "node/mining/fork_watch.h"
 #include "node/base/telemetry/log.h"
 
-// A restart forgets the watched forks, so a known loss waits only about as long as two links take.
+// A crash forgets the watched forks, so a known loss waits only about as long as two links take.
 #define WAIT_MS 60000
 
 struct local_miners {
@@ -76,11 +76,19 @@ void fork_watch_follow(struct fork_watch *watch, const struct miner_book *miners
                        struct now now)
 {
     struct local_miners local = {miners, now};
-    if (!mono_is_due(watch->look_at, now))
+    if (miners == nullptr || !mono_is_due(watch->look_at, now))
         return;
     watch->look_at = is_behind ? now.mono : MONO_NEVER;
     for (size_t i = watch->count; i-- > 0;) {
         if (settle(watch, &watch->forks[i], &local, is_behind))
             watch->forks[i] = watch->forks[--watch->count];
     }
+}
+
+void fork_watch_finish(struct fork_watch *watch, const struct miner_book *miners, struct now now)
+{
+    watch->look_at = now.mono;
+    for (size_t i = 0; i < watch->count; i++)
+        watch->forks[i].due_at = now.mono;
+    fork_watch_follow(watch, miners, false, now);
 }

@@ -24,8 +24,11 @@ struct fork_watch {
 };
 
 void fork_watch_tip_changed(struct fork_watch *watch, const struct new_tip *tip, struct now now);
-// Call it about once a second. is_behind: the node is still fetching links.
+// Call it about once a second. is_behind: the node is still fetching links. `miners` is nullptr
+// until the books are open.
 void fork_watch_follow(struct fork_watch *watch, const struct miner_book *miners, bool is_behind,
                        struct now now);
+// Reports the losses that are known by now, because the next process watches no earlier fork.
+void fork_watch_finish(struct fork_watch *watch, const struct miner_book *miners, struct now now);
 
 #endif

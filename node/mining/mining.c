@@ -355,9 +355,8 @@ static void follow_credit(struct mining *mining, struct now now)
     if (!chain_news_turn_ended(&mining->chain_news, mining->swarm, now))
         return;
     own_credit_follow(&mining->credit, now);
-    if (mining->books->miner_book != nullptr)
-        fork_watch_follow(&mining->forks, mining->books->miner_book,
-                          mining->chain_news.seen.is_behind, now);
+    fork_watch_follow(&mining->forks, mining->books->miner_book, mining->chain_news.seen.is_behind,
+                      now);
 }
 
 void mining_turn_ended(struct mining *mining, struct now now)
@@ -394,6 +393,7 @@ void mining_store_woken(struct mining *mining)
 
 void mining_stop(struct mining *mining)
 {
+    fork_watch_finish(&mining->forks, mining->books->miner_book, net_loop_now(mining->core->loop));
     stratum_drain(mining->miners.stratum, net_loop_now(mining->core->loop));
     miners_close_listeners(&mining->miners);
     swarm_stop(mining->swarm);

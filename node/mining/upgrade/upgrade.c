@@ -400,6 +400,8 @@ static void raise_format(const struct node_core *core)
 
 void upgrade_begin(struct node_upgrade *upgrade)
 {
+    fork_watch_finish(&upgrade->mining->forks, upgrade->mining->books->miner_book,
+                      net_loop_now(upgrade->mining->core->loop));
     struct node_core *core = upgrade->mining->core;
     struct attempt *attempt = memory_new(1, sizeof(*attempt));
     attempt->timer = net_timer_new(core->loop, on_timer, attempt);

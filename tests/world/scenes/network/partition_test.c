@@ -152,6 +152,24 @@ WORLD_TEST(member_that_restarts_to_rejoin_is_told_how_much_credit_it_has_lost)
         assert_int_equal(node_credits(cluster.nodes[WEST + 1], grains[i]), i < 6);
 }
 
+// No link follows the change, so the loss is not final when the process ends.
+WORLD_TEST(loss_is_told_even_if_the_node_restarts_or_is_upgraded_at_once)
+{
+    struct cluster cluster = begin_with_links(world);
+    cut_in_two(&cluster);
+    for (size_t i = 0; i < 10; i++)
+        mine_on_both_sides(&cluster);
+    world_heal(world);
+    cluster_await_agreement(&cluster, 30 * SECOND);
+    assert_int_equal(count_forks(cluster.nodes[WEST]), 0);
+    shoal_stop(cluster.nodes[WEST]);
+    shoal_start(cluster.nodes[WEST]);
+    assert_true(shoal_upgrade(cluster.nodes[WEST + 1]));
+    world_advance(world, 5 * MINUTE);
+    for (size_t i = WEST; i < EAST; i++)
+        assert_int_equal(count_forks(cluster.nodes[i]), 1);
+}
+
 WORLD_TEST(link_reaches_a_peer_after_a_cut)
 {
     struct cluster cluster = cluster_begin(world, 2);
