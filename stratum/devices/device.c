@@ -149,7 +149,7 @@ static const char *find_remedy(const struct channel *channel, size_t size)
     if (!session->kind->is_extended_only)
         return "Choose a standard channel in its settings";
     if (session->kind->message_max_later > 0 && !has_large_messages(session))
-        return "Update its firmware";
+        return "Update its firmware, or restart it if you have done so";
     if (size <= miner_kind_coinbase_max(other, channel->is_early))
         return "Use Stratum V1";
     return "Use a pool with fewer outputs";
