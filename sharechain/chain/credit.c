@@ -65,26 +65,26 @@ static void add_share(const struct sharechain *chain, const struct entry *entry,
 bool sharechain_branch_loss(const struct sharechain *chain, const struct hash256 *left,
                             script_filter *is_wanted, void *context, struct branch_loss *loss)
 {
-    enum answer : uint8_t { NOT_ASKED, WANTED, UNWANTED };
+    enum filtered : uint8_t { NOT_ASKED, WANTED, UNWANTED };
     struct link *tip = find_entry_link(chain, left);
     if (tip == nullptr || link_is_ancestor(tip, chain->best))
         return false;
     const struct link *fork = link_common_ancestor(tip, chain->best);
-    enum answer *answers = memory_new(chain->scripts_count, sizeof(*answers));
+    enum filtered *filtered = memory_new(chain->scripts_count, sizeof(*filtered));
     *loss = (struct branch_loss){.links_left = tip->height - fork->height};
     // The first link that was left is itself a share on the fork's link, so the walk includes that.
     for (const struct link *link = tip;; link = link->parent) {
         for (const struct entry *at = link->anchored; at != nullptr; at = at->anchored_next) {
-            if (answers[at->script] == NOT_ASKED)
-                answers[at->script] =
+            if (filtered[at->script] == NOT_ASKED)
+                filtered[at->script] =
                     is_wanted(context, &chain->scripts[at->script].script) ? WANTED : UNWANTED;
-            if (answers[at->script] == WANTED)
+            if (filtered[at->script] == WANTED)
                 add_share(chain, at, tip, loss);
         }
         if (link == fork)
             break;
         loss->time = link->time;
     }
-    free(answers);
+    free(filtered);
     return true;
 }

@@ -618,7 +618,8 @@ static void draw_doubtful_pools(struct seeded *rng, struct plan *plan, unsigned 
 }
 
 // The draws for one kind of story that come after all others; see plan.h.
-static void draw_last(struct seeded *rng, struct plan *plan, unsigned sites)
+static void draw_last(struct seeded *rng, struct plan *plan, const struct plan_origin *origin,
+                      unsigned sites)
 {
     for (unsigned i = 0; i < sites * PLAN_DEVICES_MAX && plan->has_real_devices; i++)
         draw_firmware(rng, &plan->sites[i / PLAN_DEVICES_MAX].devices[i % PLAN_DEVICES_MAX]);
@@ -631,6 +632,10 @@ static void draw_last(struct seeded *rng, struct plan *plan, unsigned sites)
     if (plan->coin == PLAN_LITECOIN)
         draw_crawl(rng, plan, sites);
     plan->sites[0].stays_first = plan->pool != PLAN_PUBLIC && chance(rng, 50);
+    if (origin->has_narrow_line)
+        draw_narrow_line(rng, plan, sites);
+    if (origin->has_doubtful_pools)
+        draw_doubtful_pools(rng, plan, sites);
 }
 
 // This draws nothing, so that the other stories stay as they are. But no cut leaves it out: check
@@ -712,11 +717,7 @@ struct plan plan_draw(struct plan_origin origin)
         plan.sites[i].habit_number = below(&rng, UINT32_MAX);
     draw_sync(&rng, &plan, sites);
     draw_slow_disk(&rng, &plan, sites);
-    draw_last(&rng, &plan, sites);
-    if (origin.has_narrow_line)
-        draw_narrow_line(&rng, &plan, sites);
-    if (origin.has_doubtful_pools)
-        draw_doubtful_pools(&rng, &plan, sites);
+    draw_last(&rng, &plan, &origin, sites);
     derive_ways(&plan);
     return plan;
 }
