@@ -10,7 +10,7 @@ struct config_topic {
     const char *hint;           // follows a semicolon in an error message
     // These three have the same format as in struct command.
     const char *meaning, *description, *examples;
-    const char *settings[6]; // ends with nullptr
+    const char *settings[7]; // ends with nullptr
 };
 
 // Ends with a row without a name.
