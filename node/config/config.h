@@ -26,6 +26,7 @@
 #define UPSTREAM_AUX_ADDRESS "{doge}"
 #define UPSTREAM_OPTIONS     "{options}"
 #define UPSTREAM_ALLOW_ALL   "all"        // in upstream_allow
+#define UPSTREAM_ALLOW_ONLY  "only"       // likewise
 #define CONFIG_SETUP_FILE    "setup.conf" // in the data directory: answers of the first start
 
 // The source of a value; later ones override earlier ones.

@@ -1,5 +1,6 @@
 // The keys whose value is a list.
 #include <string.h>
+#include <strings.h>
 #include "node/base/encoding/plain_text.h"
 #include "node/coin/address.h"
 #include "node/config/check.h"
@@ -21,9 +22,10 @@ static bool check_receiver(const char *value, struct error *wrong)
 // The pool's coin is not known yet.
 static bool check_payee(const char *value, struct error *wrong)
 {
-    return strcmp(value, UPSTREAM_ALLOW_ALL) == 0 ||
+    return strcasecmp(value, UPSTREAM_ALLOW_ALL) == 0 ||
+           strcasecmp(value, UPSTREAM_ALLOW_ONLY) == 0 ||
            address_find_coin(value, strlen(value)) != nullptr ||
-           error_set(wrong, "is neither a payout address nor the word " UPSTREAM_ALLOW_ALL);
+           error_set(wrong, "is no valid address of a known coin");
 }
 
 // The checks of list items, except those that may be any text or have a reader of their own.

@@ -6,6 +6,8 @@
 #include <strings.h>
 #include "node/api/settings/card.h"
 #include "node/base/text/currency.h"
+#include "node/coin/address.h"
+#include "node/coin/address_typed.h"
 #include "node/base/text/typed_price.h"
 #include "node/coin/address_factory.h"
 #include "node/config/check.h"
@@ -72,6 +74,19 @@ static bool check_user(struct settings_change *change)
            settings_fail(change, "user", "Enter the user name that your miner has at this pool.");
 }
 
+static bool check_allowed(struct settings_change *change, const char *word)
+{
+    const struct chain_params *chain = change->pool.chain;
+    struct script script;
+    struct error why;
+    if (chain == nullptr || strcasecmp(word, UPSTREAM_ALLOW_ALL) == 0 ||
+        strcasecmp(word, UPSTREAM_ALLOW_ONLY) == 0 ||
+        address_decode(chain, word, strlen(word), &script) == ADDRESS_OK)
+        return true;
+    address_typed_explain(chain, word, &why);
+    return settings_fail(change, "allow", why.text);
+}
+
 static bool edit_allowed(struct settings_change *change)
 {
     char text[SETTINGS_TEXT_SIZE], word[CONFIG_TEXT_SIZE];
@@ -81,6 +96,8 @@ static bool edit_allowed(struct settings_change *change)
     for (const char *remainder = text; typed_next_word(&remainder, word);) {
         if (list.count == CONFIG_LIST_MAX)
             return settings_fail(change, "allow", "Enter eight at most, or the word all.");
+        if (!check_allowed(change, word))
+            return false;
         memcpy(list.items[list.count++], word, sizeof(word));
     }
     return settings_set_list(change, "allow", "upstream-allow", &list);

@@ -409,6 +409,7 @@ struct feeds_view feeds_view(const struct feeds *feeds)
         .unsuited = pools.unsuited,
         .without_aux = pools.without_aux,
         .has_unpaid = pools.has_unpaid,
+        .has_unpaid_work = pools.has_unpaid_work,
         .has_unmarked = !fallback->has_work && pools.has_unmarked,
         .split_percent = feeds->split_configured,
         .shares = pools.shares,

@@ -36,16 +36,16 @@ void feeds_miner_connected(struct feeds *feeds);
 
 struct feeds_view {
     bool is_configured;
-    bool is_away;                  // some or all miners work for another pool, or are about to
-    const char *reason;            // why they get no own work; nullptr if all get it, or in a drain
-    const char *pool;              // that pool's URL; "" if none provides work
-    size_t miners;                 // miners at other pools for this reason, not for a split
-    unsigned split_percent;        // as configured
-    size_t split_left_out;         // miners for which the split has had no work for a minute
-    bool is_split_idle;            // there are such miners, and no pool serves any other
-    size_t unsuited, without_aux;  // as in struct upstreams_view
-    bool has_unpaid, has_unmarked; // likewise; a split reports the second one itself
-    bool has_waiting_login;        // a login has no connection with work
+    bool is_away;                 // some or all miners work for another pool, or are about to
+    const char *reason;           // why they get no own work; nullptr if all get it, or in a drain
+    const char *pool;             // that pool's URL; "" if none provides work
+    size_t miners;                // miners at other pools for this reason, not for a split
+    unsigned split_percent;       // as configured
+    size_t split_left_out;        // miners for which the split has had no work for a minute
+    bool is_split_idle;           // there are such miners, and no pool serves any other
+    size_t unsuited, without_aux; // as in struct upstreams_view
+    bool has_unpaid, has_unpaid_work, has_unmarked; // likewise; a split reports the last one itself
+    bool has_waiting_login;                         // a login has no connection with work
     bool is_name_refused; // a miner needs a pool, and has none because its user name is refused
     int64_t back_ms;      // time until miners return; -1: unknown
     bool is_waiting;      // miners stay connected without work, and a pool is to give them some

@@ -3,11 +3,13 @@
 #include "node/mining/upstream/payees.h"
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include "node/base/memory.h"
 #include "node/books/miners/merge.h"
 #include "node/books/miners/miner_book.h"
 #include "node/books/payments/payments.h"
 #include "node/coin/address.h"
+#include "node/coin/address_typed.h"
 #include "node/mining/upstream/credentials.h"
 
 // A device sends its first share within this time. A monitor, which only logs in, sends none.
@@ -114,6 +116,19 @@ void payees_clear(struct payees *payees)
     free(payees->earlier);
 }
 
+static bool has_address(const struct chain_params *chain, const char *text)
+{
+    struct text_span word;
+    struct script script;
+    return credentials_next_address(chain, &text, &word, &script);
+}
+
+static bool names_payee(const struct payees *payees, const char *pattern)
+{
+    return has_address(payees->chain, pattern) ||
+           (payees->aux_chain != nullptr && has_address(&payees->aux_chain->params, pattern));
+}
+
 bool payees_configure(struct payees *payees, const struct config *config)
 {
     struct payees_settings fresh = {};
@@ -128,10 +143,18 @@ bool payees_configure(struct payees *payees, const struct config *config)
     fresh.is_in_user = count > 0;
     for (size_t i = 0; i < config->upstream_allow.count; i++) {
         const char *text = config->upstream_allow.items[i];
-        fresh.allows_all |= strcmp(text, UPSTREAM_ALLOW_ALL) == 0;
-        if (address_decode(payees->chain, text, strlen(text), &fresh.named[count]) == ADDRESS_OK)
+        if (strcasecmp(text, UPSTREAM_ALLOW_ALL) == 0)
+            fresh.allows_all = true;
+        else if (strcasecmp(text, UPSTREAM_ALLOW_ONLY) == 0)
+            fresh.allows_only_named = true;
+        else if (address_decode(payees->chain, text, strlen(text), &fresh.named[count]) ==
+                 ADDRESS_OK)
             count++;
+        else
+            address_typed_explain(payees->chain, text, &fresh.unusable);
     }
+    fresh.names_payee = names_payee(payees, config->upstream_user) ||
+                        names_payee(payees, config->upstream_password);
     if (count < sizeof(fresh.named) / sizeof(fresh.named[0]))
         fresh.named[count] = (struct script){};
     bool differs = memcmp(&fresh, &payees->settings, sizeof(fresh)) != 0;
@@ -139,17 +162,32 @@ bool payees_configure(struct payees *payees, const struct config *config)
     return differs;
 }
 
-static bool awaits_first(const struct payees *payees)
+static bool serves_first(const struct payees *payees)
 {
-    return !payees->has_mined && !payees->settings.is_in_user;
+    return !payees->settings.is_in_user && !payees->settings.allows_only_named;
 }
 
+static bool awaits_first(const struct payees *payees)
+{
+    return !payees->has_mined && serves_first(payees);
+}
+
+// The time of the holder does not run out while it waits for a pool that is down.
 void payees_note_login(struct payees *payees, const struct script *payout, struct now now)
 {
-    if (!awaits_first(payees) || payees->holder.size > 0)
+    if (!awaits_first(payees) || payees->has_holder_worked ||
+        (payees->holder.size > 0 && !script_equal(payout, &payees->holder)))
         return;
     payees->holder = *payout;
     payees->held_until = mono_after(now.mono, HELD_MS);
+}
+
+void payees_note_job(struct payees *payees, const struct script *payout, struct now now)
+{
+    if (!script_equal(payout, &payees->holder))
+        return;
+    payees_note_login(payees, payout, now);
+    payees->has_holder_worked = true;
 }
 
 bool payees_note_share(struct payees *payees, const struct script *payout, struct now now)
@@ -162,16 +200,21 @@ bool payees_note_share(struct payees *payees, const struct script *payout, struc
     return true;
 }
 
+const struct script *payees_first(const struct payees *payees)
+{
+    return serves_first(payees) && payees->first.size > 0 ? &payees->first : nullptr;
+}
+
 bool payees_has(const struct payees *payees, const struct script *payout)
 {
     const struct payees_settings *settings = &payees->settings;
-    if (settings->allows_all || (!settings->is_in_user && script_equal(payout, &payees->first)))
+    if (settings->allows_all || (serves_first(payees) && script_equal(payout, &payees->first)))
         return true;
     for (size_t i = 0; i < sizeof(settings->named) / sizeof(settings->named[0]); i++) {
         if (script_equal(payout, &settings->named[i]))
             return true;
     }
-    return payees->earlier_count > 0 &&
+    return !settings->allows_only_named && payees->earlier_count > 0 &&
            bsearch(payout, payees->earlier, payees->earlier_count, sizeof(*payees->earlier),
                    payments_compare_scripts) != nullptr;
 }

@@ -430,8 +430,10 @@ static void on_job(void *context, const struct upstream_job *job)
     if (job->difficulty == login->suggested)
         login->suggested = 0;
     pass_wish(connection, demand.difficulty_wished);
-    if (is_first)
+    if (is_first) {
+        payees_note_job(&logins->pools->payees, &login->profile.payout, pool_logins_now(logins));
         begin_work(connection, job);
+    }
     pool_logins_store_room(logins, job->extranonce2_size);
     net_writers_begin(logins->options->loop);
     foreign_work_set(logins->options->stratum, connection->feed, &passed,

@@ -71,9 +71,15 @@ bool pool_list_has_fixed_user(const struct pool_list *list)
     return list->has_other_pool && !credentials_pay_miner(&list->patterns);
 }
 
+bool pool_list_has_fixed_payee(const struct pool_list *list)
+{
+    return pool_list_has_fixed_user(list) ||
+           (list->has_other_pool && list->payees.settings.names_payee);
+}
+
 bool pool_list_bars(const struct pool_list *list, const struct script *payout, struct now now)
 {
-    return pool_list_has_fixed_user(list) && !payees_allow(&list->payees, payout, now);
+    return pool_list_has_fixed_payee(list) && !payees_allow(&list->payees, payout, now);
 }
 
 void pool_list_note_job(struct pool_list *list, size_t pool, const struct upstream_job *job,

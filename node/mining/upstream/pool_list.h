@@ -59,6 +59,8 @@ bool pool_list_matches(const struct pool_list *list, const struct config *config
 void pool_list_read(struct pool_list *list, const struct config *config, struct now now);
 // True if a listed pool pays the configured user, whatever the miner's address is.
 bool pool_list_has_fixed_user(const struct pool_list *list);
+// The same, or the owner's patterns name an address. Guests do not get these patterns.
+bool pool_list_has_fixed_payee(const struct pool_list *list);
 // True if such a pool must not serve this address of the owner's port now.
 bool pool_list_bars(const struct pool_list *list, const struct script *payout, struct now now);
 

@@ -19,6 +19,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
+#include "node/base/telemetry/log.h"
 #include "node/mining/upstream/pool_logins.h"
 
 // Further workers of an address share these logins, because pools disconnect many small
@@ -41,14 +42,27 @@ static struct now now_of(const struct upstreams *upstreams)
     return net_loop_now(upstreams->options.loop);
 }
 
+// Returns true if the settings name other addresses than before.
+static bool configure_payees(struct upstreams *upstreams, const struct config *config)
+{
+    struct payees *payees = &upstreams->pools.payees;
+    bool has_changed = payees_configure(payees, config);
+    if (has_changed && error_is_set(&payees->settings.unusable))
+        log_event(upstreams->options.env->log, LOG_WARN, "upstream",
+                  "an allowed address is ignored",
+                  LOG_TEXT("reason", payees->settings.unusable.text));
+    return has_changed;
+}
+
 struct upstreams *upstreams_new(const struct upstreams_options *options, upstreams_changed *changed,
                                 void *context)
 {
     struct upstreams *upstreams = memory_new(1, sizeof(*upstreams));
     upstreams->options = *options;
     upstreams->pools.warnings.log = options->env->log;
-    upstreams->pools.payees = (struct payees){.chain = options->chain, .store = options->store};
-    payees_configure(&upstreams->pools.payees, options->config);
+    upstreams->pools.payees = (struct payees){
+        .chain = options->chain, .aux_chain = options->aux_chain, .store = options->store};
+    configure_payees(upstreams, options->config);
     pool_list_read(&upstreams->pools, options->config, now_of(upstreams));
     upstreams->logins = pool_logins_new(&upstreams->options, &upstreams->pools, &upstreams->shares,
                                         changed, context);
@@ -83,8 +97,7 @@ bool upstreams_is_configured(const struct upstreams *upstreams)
 
 bool upstreams_configure(struct upstreams *upstreams, const struct config *config)
 {
-    if (!payees_configure(&upstreams->pools.payees, config) &&
-        pool_list_matches(&upstreams->pools, config))
+    if (!configure_payees(upstreams, config) && pool_list_matches(&upstreams->pools, config))
         return false;
     // Miners that shared a login may now need different ones.
     pool_logins_remove_all(upstreams->logins);
@@ -379,7 +392,12 @@ bool upstreams_lack_files(const struct upstreams *upstreams)
 
 bool upstreams_has_fixed_user(const struct upstreams *upstreams)
 {
-    return pool_list_has_fixed_user(&upstreams->pools);
+    return pool_list_has_fixed_payee(&upstreams->pools);
+}
+
+const struct payees *upstreams_payees(const struct upstreams *upstreams)
+{
+    return &upstreams->pools.payees;
 }
 
 bool upstreams_bars(const struct upstreams *upstreams, const struct script *payout)
@@ -429,6 +447,7 @@ struct upstreams_view upstreams_view(const struct upstreams *upstreams)
         if (is_owners && login.has_work) {
             doubts[login.pool].shares_name |= login.doubts.shares_name;
             doubts[login.pool].lacks_payment |= login.doubts.lacks_payment;
+            view.has_unpaid_work |= login.doubts.lacks_payment;
         }
         view.is_refusing = view.is_refusing || login.has_met_pool;
         view.is_serving = view.is_serving || login.is_served;

@@ -18,6 +18,7 @@
 
 struct efficiency_tally;
 struct miner_book;
+struct payees;
 struct upstreams;
 
 struct upstreams_options {
@@ -131,12 +132,13 @@ struct upstreams_pool {
 };
 struct upstreams_view {
     size_t group_miners[STRATUM_GROUPS_COUNT]; // miners whose login does not yield to own work
-    size_t unsuited;    // the owner's miners that stay with the node because no pool suits them
-    size_t without_aux; // the owner's miners at a pool that lacks their auxiliary address
-    bool is_yielding;   // a miner of the owner has the node's own jobs, because no pool serves it
-    bool has_unpaid;    // a miner of the owner has no pool because of FLAW_UNPAID
-    bool has_unmarked;  // likewise, because of FLAW_UNMARKED
-    bool is_refusing;   // a pool has lately refused a login, or sent it jobs with a flaw
+    size_t unsuited;      // the owner's miners that stay with the node because no pool suits them
+    size_t without_aux;   // the owner's miners at a pool that lacks their auxiliary address
+    bool is_yielding;     // a miner of the owner has the node's own jobs, because no pool serves it
+    bool has_unpaid;      // a miner of the owner has no pool because of FLAW_UNPAID
+    bool has_unpaid_work; // a miner of the owner works at a pool whose blocks do not pay it
+    bool has_unmarked;    // a miner of the owner has no pool because of FLAW_UNMARKED
+    bool is_refusing;     // a pool has lately refused a login, or sent it jobs with a flaw
     bool is_owner_refused; // a login of the owner's miners has no work because it was refused
     bool is_serving;       // a login has work, or has had some a moment ago
     bool is_waiting;       // a login has no connection with work
@@ -154,7 +156,8 @@ bool upstreams_lack_proof(const struct upstreams *upstreams);
 bool upstreams_is_full(const struct upstreams *upstreams);
 // True if one of the owner's miners has lately had no pool because the node lacks open files.
 bool upstreams_lack_files(const struct upstreams *upstreams);
-// As pool_list_has_fixed_user and pool_list_bars.
+const struct payees *upstreams_payees(const struct upstreams *upstreams);
+// As pool_list_has_fixed_payee and pool_list_bars.
 bool upstreams_has_fixed_user(const struct upstreams *upstreams);
 bool upstreams_bars(const struct upstreams *upstreams, const struct script *payout);
 // The URL of the pool that a miner works for; nullptr if there is none.

@@ -1,5 +1,6 @@
 // The problems of fall-back pools.
 #include "node/coin/address.h"
+#include "node/mining/upstream/payees.h"
 #include "node/view/work/choice.h"
 #include "node/view/miners/own_miners.h"
 #include "node/view/problems/search.h"
@@ -36,8 +37,11 @@ static enum finding find_failing_old_pool(struct problem_search *search)
 // Such a pool counts as one that refuses the miner's Dogecoin address.
 static enum finding find_unmarked(struct problem_search *search)
 {
-    if (!search->feeds.has_unmarked)
-        return find_failing_old_pool(search);
+    if (!search->feeds.has_unmarked) {
+        enum finding other = find_failing_old_pool(search);
+        // Without own jobs, miners work at such a pool.
+        return other == FINDING_ABSENT && search->feeds.without_aux > 0 ? FINDING_UNKNOWN : other;
+    }
     write_text(&search->text, "A fall-back pool does not mine Dogecoin.");
     write_text(&search->advice,
                "Miners with a Dogecoin address get this node's jobs until it does. If it lasts, "
@@ -128,7 +132,7 @@ static enum finding find_missing_aux(struct problem_search *search)
         (struct view_problem){.is_error = true, .may_be_stranger = !view_has_miners(search->view)});
 }
 
-PROBLEM_ROW(upstream_no_aux, "A fall-back pool gets no Dogecoin address",
+PROBLEM_ROW(upstream_no_aux, "No Dogecoin at a fall-back pool",
             "No miner works without its Dogecoin address", SUBJECT_OWN, .find = find_missing_aux,
             .cost = COST_DIRECT, .action = CHECK_POOLS, .health = HEALTH_OMITS);
 
@@ -137,8 +141,9 @@ static enum finding find_unpaid(struct problem_search *search)
     const struct config *config = search->view->config;
     if (config_has_upstream_user(config) || config->upstream_share > 0)
         return FINDING_ABSENT;
-    if (!search->feeds.has_unpaid)
-        return problem_absent_unless(may_lack_pool(search) || problem_may_lack_service(search));
+    if (!search->feeds.has_unpaid) // without own jobs, miners work at such a pool
+        return problem_absent_unless(search->feeds.has_unpaid_work || may_lack_pool(search) ||
+                                     problem_may_lack_service(search));
     write_text(&search->text, "A fall-back pool is not used, because its blocks do not pay the "
                               "miner's address and you have chosen no user.");
     write_text(
@@ -178,6 +183,24 @@ static void see_address(void *context, const struct miner_view *miner)
     barred->count++;
 }
 
+// The first address may be the wrong one, and the owner may already have tried to allow another.
+static void advise_on_payees(struct problem_search *search, const struct payees *payees)
+{
+    char first[ADDRESS_SIZE_MAX];
+    if (error_is_set(&payees->settings.unusable)) {
+        write_format(&search->advice, " An allowed address is ignored: %s",
+                     payees->settings.unusable.text);
+        problem_end_sentence(&search->advice);
+    }
+    if (payees_first(payees) != nullptr &&
+        address_encode(search->view->pool->chain, payees_first(payees), first))
+        write_format(
+            &search->advice,
+            " The user serves %s, which has mined here first. If that address is not yours, "
+            "add yours and the word \"only\".",
+            first);
+}
+
 // The owner learns of such an address before its miner needs the pool.
 static enum finding find_barred(struct problem_search *search)
 {
@@ -202,6 +225,7 @@ static enum finding find_barred(struct problem_search *search)
         "The fall-back pool would pay you for their work. They get this node's jobs instead, "
         "or are disconnected while it has none. If they may mine for you, add each address or "
         "allow all (upstream-allow). Otherwise give them a backup pool.");
+    advise_on_payees(search, upstreams_payees(barred.upstreams));
     return problem_add(search,
                        (struct view_problem){
                            .affected = barred.count,
@@ -210,7 +234,7 @@ static enum finding find_barred(struct problem_search *search)
 }
 
 PROBLEM_ROW(upstream_barred, "An address has no fall-back pool",
-            "Your fall-back user serves all addresses", SUBJECT_OWN, .find = find_barred,
+            "No miner lacks a fall-back pool any more", SUBJECT_OWN, .find = find_barred,
             .cost = COST_DIRECT, .action = CHECK_POOLS, .health = HEALTH_OMITS);
 
 static enum finding find_upstream(struct problem_search *search)

@@ -176,7 +176,7 @@ const fallBack = {
         const hasPassword = valueOf(config, 'upstream-password') !== '';
         const payee = { payee: 'user', ...(typed.payee === 'miner' ? {} : { user: '' }) };
         const allow = valueOf(config, 'upstream-allow');
-        const isFixed = !user.startsWith('{address}');
+        const isFixed = !user.startsWith('{address}') || hasPassword;
         return {
             title: 'Fall-back pools', note: urls === '' ? 'none' : String(urls.split(', ').length),
             lead: 'While the node has no work of its own, its miners work for ' +

@@ -95,6 +95,25 @@ WORLD_TEST(pool_that_does_not_pay_the_address_serves_only_without_own_jobs_until
     lasting_end("upstream_unpaid", &lasting);
 }
 
+WORLD_TEST(move_to_a_flawed_pool_is_no_all_clear)
+{
+    for (int is_merged = 0; is_merged < 2; is_merged++, world = world_begin_again(world)) {
+        struct stage stage = is_merged ? prepare(scene_prepare_merged(world), ALONE "\n" CHOSEN)
+                                       : prepare(scene_prepare(world), ALONE);
+        const char *code = is_merged ? "upstream_rejects" : UNPAID;
+        foreign_pool_settings(stage.pool)->lacks_merged_mining = is_merged;
+        start(&stage);
+        world_advance(world, 40 * MINUTE);
+        assert_true(has_alert(&stage, code));
+        coin_daemon_stop(stage.scene.daemon);
+        world_advance(world, 20 * MINUTE);
+        assert_true(is_at(stage.rig, stage.pool));
+        for (struct json_value at = json_first(inbox_messages(stage.hook, "solved"));
+             json_exists(at); at = json_next(at))
+            assert_string_not_equal(text_at(at, "body.code"), code);
+    }
+}
+
 WORLD_TEST(miner_leaves_such_a_pool_as_soon_as_the_node_has_pool_jobs_again)
 {
     struct stage stage = prepare(scene_prepare(world), "");

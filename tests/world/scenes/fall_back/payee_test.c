@@ -105,7 +105,7 @@ WORLD_TEST(second_address_mines_solo_and_is_named_until_the_owner_allows_it)
         assert_null(foreign_pool_password(stage.pool, "account.flatmate"));
         assert_true(gets_pool(&stage, stage.ana));
 
-        reconfigure(&stage, "upstream-allow", allows_all ? "all" : rig_address(stage.ben));
+        reconfigure(&stage, "upstream-allow", allows_all ? "All" : rig_address(stage.ben));
         assert_true(is_at_pool(&stage, stage.ben) && is_at_pool(&stage, stage.ana));
         lasting_end("upstream_barred", &lasting);
         struct rig *eve = rig_new(stage.scene.node, &(struct rig_options){.name = "eve.rig"});
@@ -168,6 +168,53 @@ WORLD_TEST(address_that_only_logs_in_gives_way_to_the_first_that_mines)
     assert_true(is_at_pool(&stage, stage.ana));
 }
 
+WORLD_TEST(owner_sees_a_wrong_first_address_and_excludes_it)
+{
+    struct stage stage = begin(world, ALONE);
+    assert_true(gets_pool(&stage, stage.ben));
+    rig_submit(stage.ben, SHARE_FOREIGN);
+    assert_false(gets_pool(&stage, stage.ana));
+    world_until(world, inbox_count(stage.hook, rig_address(stage.ben)) > 0, 5 * MINUTE);
+    reconfigure(&stage, "upstream-allow", world_text(world, "%s, only", rig_address(stage.ana)));
+    assert_true(gets_pool(&stage, stage.ana) && !gets_pool(&stage, stage.ben));
+    assert_true(is_named(&stage, stage.ben));
+}
+
+WORLD_TEST(allowed_address_of_another_coin_is_reported)
+{
+    struct stage stage = begin(world, ALONE);
+    reconfigure(&stage, "upstream-allow", owner_address(world, "litecoin", "ben"));
+    assert_int_equal(shoal_logged(stage.scene.node, "an allowed address is ignored"), 1);
+}
+
+WORLD_TEST(first_address_keeps_its_place_while_the_pool_is_down)
+{
+    struct stage stage = begin(world, "upstream-user = account");
+    foreign_pool_stop(stage.pool);
+    coin_daemon_stop(stage.scene.daemon);
+    restart(&stage);
+    assert_false(gets_pool(&stage, stage.ana));
+    world_advance(world, 5 * MINUTE);
+    foreign_pool_start(stage.pool);
+    world_until(world, gets_pool(&stage, stage.ana), 5 * MINUTE);
+    assert_false(gets_pool(&stage, stage.ben));
+}
+
+WORLD_TEST(dogecoin_address_in_the_password_serves_only_the_first_address)
+{
+    struct stage stage =
+        prepare(scene_prepare_merged(world), ALONE "\nupstream-user = {address}.{worker}");
+    shoal_configure(stage.scene.node, "upstream-password = c=LTC,doge=%s",
+                    rig_aux_address(stage.ana));
+    shoal_start(stage.scene.node);
+    world_advance(world, MINUTE);
+    assert_true(gets_pool(&stage, stage.ana));
+    rig_submit(stage.ana, SHARE_FOREIGN);
+    assert_false(gets_pool(&stage, stage.ben));
+    assert_true(is_named(&stage, stage.ben));
+    assert_null(foreign_pool_password(stage.pool, rig_user(stage.ben)));
+}
+
 WORLD_TEST(guest_is_neither_the_first_address_nor_named_nor_allowed)
 {
     struct stage stage = begin(world, ALONE "\nstratum-public = 1");
@@ -227,6 +274,9 @@ WORLD_TEST(card_allows_an_address_at_once_and_refuses_other_text)
     rig_submit(stage.ana, SHARE_FOREIGN);
     assert_false(gets_pool(&stage, stage.ben));
     assert_int_equal(client_post(admin, "settings/fall-back", "{'allow':'ben'}").status, 400);
+    const char *of_litecoin =
+        world_text(world, "{'allow':'%s'}", owner_address(world, "litecoin", "ben"));
+    assert_int_equal(client_post(admin, "settings/fall-back", of_litecoin).status, 400);
     const char *body = world_text(world, "{'allow':'%s\\n%s'}",
                                   owner_address(world, "devchain", "eve"), rig_address(stage.ben));
     assert_int_equal(client_post(admin, "settings/fall-back", body).status, 200);
