@@ -330,6 +330,7 @@ static void receive_empty_block(struct stream *stream, const struct bytes_view *
 static void receive_hello(struct stream *stream, const struct peer_message *message, struct now now)
 {
     stream->tip = message->tip;
+    network_same_chain_receive(stream, now);
     network_receive_clock(stream, message->time, now);
     network_receive_switch(stream, message->switch_level, now);
     if (stream->phase == STREAM_GREETING) {

@@ -46,7 +46,8 @@ void network_same_chain_init(struct network *network, struct now now)
 {
     const struct network_config *config = &network->config;
     bool is_apart = applies(network) && !config->was_synced && !config->is_first_node;
-    network->same_chain = (struct same_chain){is_apart, MONO_NEVER, MONO_NEVER};
+    network->same_chain =
+        (struct same_chain){.is_apart = is_apart, .apart_at = MONO_NEVER, .look_at = MONO_NEVER};
     if (is_apart)
         network->same_chain.apart_at = now.mono;
 }
@@ -59,11 +60,32 @@ void network_same_chain_tick(struct network *network, struct now now)
     network->has_moved = true;
 }
 
+// If links follow each other faster than messages travel, each HELLO names a link that has just
+// ceased to be the best one. Such a HELLO counts, but only at its arrival.
+void network_same_chain_receive(struct stream *stream, struct now now)
+{
+    struct same_chain *state = &stream->network->same_chain;
+    for (const struct recent_tip *at = state->recent; at < state->recent + RECENT_TIPS_MAX; at++) {
+        if (!mono_is_due(at->until, now) && hash_equal(&at->id, &stream->tip.id))
+            state->apart_at = MONO_NEVER;
+    }
+}
+
+static void note_tip(struct same_chain *state, const struct hash256 *id, struct now now)
+{
+    if (hash_equal(&state->recent[state->newest].id, id))
+        return;
+    state->recent[state->newest].until = mono_after(now.mono, HELLO_AGAIN_MS);
+    state->newest = (state->newest + 1) % RECENT_TIPS_MAX;
+    state->recent[state->newest] = (struct recent_tip){*id, MONO_NEVER};
+}
+
 void network_same_chain_follow(struct network *network, struct now now)
 {
     struct same_chain *state = &network->same_chain;
     if (!applies(network))
         return;
+    note_tip(state, &network->tip.id, now);
     const struct comparison peers = compare_tips(network);
     bool was_apart = state->is_apart;
     state->look_at =

@@ -34,6 +34,7 @@
 #define ANSWERS_TURN    (1u << 20)  // bytes of answers per turn
 #define ANSWERS_MAX     (16u << 20) // bytes of outgoing answers to all peers
 #define UPLOAD_GUESSED  (512 << 10) // initial rate of answers, in bytes per second
+#define RECENT_TIPS_MAX 16          // own best links that are remembered
 #define VOTES_MAX       16          // per address family
 #define VOTERS_MIN      3           // networks that must agree; fewer are only a hint
 #define PUNCHES_MAX     16   // nodes to be dialled from the listening port, including waiting ones
@@ -309,6 +310,11 @@ struct network {
         bool is_apart;
         struct mono_time apart_at; // MONO_NEVER while a peer shares the chain
         struct mono_time look_at;  // when the own tip is read again; MONO_NEVER: not needed
+        struct recent_tip {
+            struct hash256 id;
+            struct mono_time until; // a HELLO with this link counts until then
+        } recent[RECENT_TIPS_MAX];
+        size_t newest;
     } same_chain;
     struct switch_votes switch_votes;
     struct discovery discovery;
@@ -341,6 +347,8 @@ bool network_has_peer(const struct network *network);
 // same_chain.c.
 void network_same_chain_init(struct network *network, struct now now);
 void network_same_chain_tick(struct network *network, struct now now);
+// A HELLO of this peer has arrived.
+void network_same_chain_receive(struct stream *stream, struct now now);
 // Call it at the end of each step, when the tips are current.
 void network_same_chain_follow(struct network *network, struct now now);
 struct mono_time network_same_chain_deadline(const struct network *network);

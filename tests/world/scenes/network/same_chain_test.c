@@ -1,5 +1,6 @@
 // In a pool with a secret, a node mines for the pool only while a peer shares its chain.
 #include "tests/world/actors/foreign_pool.h"
+#include "tests/world/command.h"
 #include "tests/world/scenes/network/cluster.h"
 #include "tests/world/scenes/notifications/lasting.h"
 
@@ -186,9 +187,34 @@ WORLD_TEST(newcomer_of_an_idle_club_gets_jobs_for_the_pool)
     shoal_configure(third, SECRET);
     shoal_seed(third, club.nodes[0]);
     shoal_start(third);
-    world_until(world, has_choice(third, "pool", nullptr), 10 * SECOND);
+    world_until(world, has_choice(third, "pool", nullptr), 6 * SECOND);
     world_advance(world, HOUR);
     assert_true(has_choice(third, "pool", nullptr) && both_have(&club, "pool"));
+}
+
+// The founder's full node has stalled, so the work in its HELLO never ages.
+WORLD_TEST(claim_that_is_a_window_old_counts_as_no_work)
+{
+    struct club club = begin(world, SECRET, "");
+    struct coin_daemon *healthy = coin_daemon_new(world, "healthy", "devchain");
+    coin_daemon_connect(club.scene.daemon, healthy);
+    shoal_stop(club.nodes[1]);
+    world_advance(world, SECOND);
+    shoal_run(club.nodes[0], "first-node on");
+    world_advance(world, SECOND);
+    rig_submit(club.rigs[0], SHARE_LINK);
+    shoal_configure(club.nodes[0], "borrow-templates = 0");
+    shoal_reload(club.nodes[0]);
+    coin_daemon_isolate(club.scene.daemon, true);
+    for (int i = 0; i < 2 * WINDOW_BLOCKS; i++) {
+        coin_daemon_mine(healthy, 1);
+        world_advance(world, MINUTE);
+    }
+    shoal_configure(club.nodes[1], "daemon = %s", coin_daemon_url(healthy));
+    shoal_start(club.nodes[1]);
+    world_advance(world, 5 * MINUTE);
+    assert_true(node_height(club.nodes[1]) < node_height(club.nodes[0]));
+    assert_true(has_choice(club.nodes[1], "pool", nullptr));
 }
 
 WORLD_TEST(reload_ends_the_rules_of_a_site)
