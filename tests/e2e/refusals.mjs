@@ -26,6 +26,7 @@ const literal = (text) => new RegExp(RegExp.escape(text));
 const WRONG_VALUES = [
     ['config', ['/nowhere/shoal.ini'], literal(strerror('ENOENT'))],
     ['node-name', ['hall 2', 'n'.repeat(64)], /at most 63 letters/],
+    ['site', ['yes', '2', ''], /0 or 1/],
     ['leave-pool', ['an id'], /16 digits/],
     ['seed', ['8400', `here:8400/${'0'.repeat(63)}`, `here:/${KEY}`, `:1/${KEY}`,
               `here:70000/${KEY}`], /shoal dht/],
@@ -75,6 +76,7 @@ const WRONG_VALUES = [
     ['upstream-url', ['http://pool.example.org', 'stratum+tcp://pool.example.org',
                       'pool.example.org:70000'], /solo\.example\.org:3333/],
     ['upstream-user', ['u'.repeat(300)], /255/],
+    ['upstream-allow', ['ben', 'everyone'], /payout address, all, or only/],
     ['upstream-password', ['p'.repeat(300)], /255/],
     ['upstream-after', ['-1', 'soon'], /to \d+/],
     ['upstream-back', ['0', '86401'], /1 to 86400/],

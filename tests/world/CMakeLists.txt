@@ -105,6 +105,15 @@ add_story(late 4 6fbfffffffe00000000)
 # An outdated daemon gives jobs for the pool.
 #   plan.c: is_forked ignores is_outdated
 add_story(main_rules 4 300000000000000 --main-rules)
+# A node whose peers get none of its links goes on minting.
+#   plan.c: find_solo_reason without REASON_APART
+add_story(narrow_line 15300002 0 --narrow-line)
+# A node without peers goes on minting on the tip of a daemon that has paused.
+#   plan.c: find_solo_reason without REASON_STILL
+add_story(pause 15301027 fffeffffffe00000000 --main-rules)
+# A second address mines for the owner's account at a fall-back pool.
+#   pool_list.c: pool_list_bars returns false
+add_story(fixed_user 15302001 0 --doubtful-pools)
 # A Dogecoin Core on a weak fork counts as healthy.
 #   chain_behind.c: is_crawling is false
 add_story(crawl 14002048 0)
@@ -300,6 +309,8 @@ add_story(brief_return 900010 13a01b00fffc64060620 --devices real)
 add_story(split_old_tips 900006 1a0fc87bffe66000020 --devices real)
 # It expects a Dogecoin payment in a file whose note refers to that of the Dogecoin address.
 #   rule_tax.c: refers_to_row is always false
+# A club whose links are faster than its line counts as apart.
+#   same_chain.c: network_same_chain_receive does nothing
 add_story(unpaired 12412048 8a4a809fefe40024600 --store outdated)
 # It expects the failure of a daemon that the pool's blocks have brought back to the true chain.
 #   trial.c: no call of events_end_early
