@@ -111,6 +111,9 @@ add_story(narrow_line 15300002 0 --narrow-line)
 # A node without peers goes on minting on the tip of a daemon that has paused.
 #   plan.c: find_solo_reason without REASON_STILL
 add_story(pause 15301027 fffeffffffe00000000 --main-rules)
+# A daemon that hangs is taken as a witness that a peer's block was not delivered.
+#   ledger_losses.c: observe_wait ignores is_daemon_slow
+add_story(hung_witness 15310078 c010000ff466024060 --narrow-line)
 # A second address mines for the owner's account at a fall-back pool.
 #   pool_list.c: pool_list_bars returns false
 add_story(fixed_user 15302001 0 --doubtful-pools)

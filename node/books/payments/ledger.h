@@ -164,7 +164,8 @@ struct ledger_sight {
     // The template of an up-to-date daemon, else a borrowed one; nullptr: none.
     const struct block_template *block_template;
     bool is_daemon_behind;
-    bool is_borrowing; // miners work on a borrowed template
+    bool is_daemon_slow; // its template may be older than its tip
+    bool is_borrowing;   // miners work on a borrowed template
 };
 // Renews the verdicts. Call it at every turn of the event loop, and at the time that it returns.
 struct mono_time ledger_find_losses(struct ledger *ledger, enum coin coin,

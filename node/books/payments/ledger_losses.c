@@ -265,11 +265,11 @@ static unsigned observe_wait(const struct loss_pass *pass, const struct ledger_b
     if (ledger_is_unseen(block) && has_passed(pass, block->loss.seen_at, ABOVE_MS) &&
         tip->seen_at.ms - trail->tips[0].seen_at.ms >= ABOVE_MS)
         return SIGN_OVERDUE | SIGN_REPLACED;
-    // If the headers have a rival, it is the daemon that is late.
-    bool is_overdue = !block->loss.was_unwitnessed && tip->height + 1 == block->height &&
-                      place_by_headers(pass, block) == PLACE_OPEN &&
-                      has_passed(pass, block->loss.seen_at, RACE_MS) &&
-                      has_passed(pass, tip->seen_at, RACE_MS);
+    // If the headers have a rival, it is the daemon that is late. A slow one may hang.
+    bool is_overdue =
+        !block->loss.was_unwitnessed && !pass->tracker->is_daemon_slow &&
+        tip->height + 1 == block->height && place_by_headers(pass, block) == PLACE_OPEN &&
+        has_passed(pass, block->loss.seen_at, RACE_MS) && has_passed(pass, tip->seen_at, RACE_MS);
     return is_overdue ? SIGN_OVERDUE : 0;
 }
 
@@ -525,12 +525,14 @@ static bool follow_witness(const struct loss_pass *pass, const struct ledger_sig
         witness = WITNESS_DAEMON;
     else if (block_template != nullptr && pass->best == nullptr)
         witness = WITNESS_LENDER;
-    bool is_new =
-        witness != tracker->witness || sight->is_daemon_behind != tracker->is_daemon_behind;
+    bool is_new = witness != tracker->witness ||
+                  sight->is_daemon_behind != tracker->is_daemon_behind ||
+                  sight->is_daemon_slow != tracker->is_daemon_slow;
     if (witness != tracker->witness)
         tracker->trail = (struct tip_trail){.count = 0};
     tracker->witness = witness;
     tracker->is_daemon_behind = sight->is_daemon_behind;
+    tracker->is_daemon_slow = sight->is_daemon_slow;
     if (witness == WITNESS_NONE)
         return is_new;
     if (witness == WITNESS_HEADERS) {

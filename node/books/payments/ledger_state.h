@@ -63,7 +63,7 @@ enum chain_witness { WITNESS_NONE, WITNESS_DAEMON, WITNESS_HEADERS, WITNESS_LEND
 struct loss_tracker {
     enum chain_witness witness;
     struct tip_trail trail; // the recent tips of that witness
-    bool is_daemon_behind;
+    bool is_daemon_behind, is_daemon_slow;
     bool has_news;             // a block has changed since the last pass
     struct mono_time began_at; // when the first pass over the blocks ran
     struct mono_time pass_at;  // when the next pass is due if no block changes

@@ -251,6 +251,8 @@ bool backend_is_failing(const struct backend *backend);
 bool backend_is_only_sought(const struct backend *backend);
 // True if the last template is from a release that lacks a consensus rule in force.
 bool backend_is_outdated(const struct backend *backend);
+// True if the daemon of the last template is slow, as it also is while it hangs.
+bool backend_is_slow(const struct backend *backend);
 // The time in the header of this tip of the auxiliary chain; 0 until a probe has fetched it.
 int64_t backend_tip_time(const struct backend *backend, const struct hash256 *tip);
 // True if the template in use has come from the daemon in use since its last failure, and not from

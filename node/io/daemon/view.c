@@ -122,6 +122,12 @@ bool backend_is_outdated(const struct backend *backend)
     return source != NO_DAEMON && version_lacks_rules(&backend->daemons[source]);
 }
 
+bool backend_is_slow(const struct backend *backend)
+{
+    size_t source = backend->templates.daemon;
+    return source != NO_DAEMON && coin_daemon_is_slow(&backend->daemons[source]);
+}
+
 int64_t backend_tip_time(const struct backend *backend, const struct hash256 *tip)
 {
     size_t source = backend->templates.daemon;

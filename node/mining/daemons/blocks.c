@@ -269,6 +269,7 @@ void blocks_find_losses(struct node_blocks *blocks, const struct block_template 
     bool has_daemon = daemons->backend != nullptr && !daemons_fail(daemons);
     struct ledger_sight sight = {.is_daemon_behind =
                                      has_daemon && daemons->behind.state == BEHIND_PROVEN,
+                                 .is_daemon_slow = has_daemon && backend_is_slow(daemons->backend),
                                  .is_borrowing = block_template_is_borrowed(in_work)};
     if (has_daemon && !sight.is_daemon_behind)
         sight.block_template = chain_query_template(daemons->backend);
