@@ -46,10 +46,14 @@ enum record_kind {
     RECORD_AUX_BLOCK,       // books/payments/ledger_store.c
     RECORD_SCAN,            // books/payments/ledger_store.c
     RECORD_GAPS,            // books/payments/ledger_store.c
-    RECORD_PAYMENT,         // books/payments/payments.h; its five kinds stay together
-    RECORD_PAIR,            // books/payments/payments.h
-    RECORD_REVERSE_PAIR,    // books/payments/payments.h
-    RECORD_AUX_LOGIN,       // books/payments/payments.h
+    RECORD_PAYMENT,         // books/payments/payments.h; up to RECORD_UNPAIRED, kinds stay together
+    RECORD_PAIR,            // books/payments/pair_records.h
+    RECORD_REVERSE_PAIR,    // books/payments/pair_records.h
+    RECORD_FOREIGN_PAIR,    // books/payments/pair_records.h
+    RECORD_REVERSE_FOREIGN, // books/payments/pair_records.h
+    RECORD_WAITING_PAIR,    // books/payments/pair_records.h
+    RECORD_PAIR_CHOICE,     // books/payments/pair_records.h
+    RECORD_AUX_LOGIN,       // books/payments/pair_records.h
     RECORD_UNPAIRED,        // books/payments/payments.h
     RECORD_COINBASE,        // books/payments/coinbases.h
     RECORD_COINBASE_SEARCH, // books/payments/coinbases.h
