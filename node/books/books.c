@@ -25,6 +25,12 @@ static bool refuse(const char *records, struct error *error)
     return error_set(error, "%s" RECORD_UNREADABLE, records);
 }
 
+static void note_foreign_pair(void *context, const struct payee *pair)
+{
+    const struct books *books = context;
+    pair_book_add_foreign(ledger_pairs(books->ledger), pair);
+}
+
 bool books_open_standings(struct books *books, struct error *error)
 {
     books->standings = standings_new(books->env, books->sharechain, books->store);
@@ -57,7 +63,7 @@ bool books_open(struct books *books, struct error *error)
     books->credited_days = credited_days_new(books->store, books->standings, books->miner_book);
     books->ledger = ledger_new(books->env, books->sharechain, books->store,
                                wall_seconds(net_loop_now(books->loop).wall));
-    books->aux_book = aux_book_new(books->env, books->sharechain, books->store);
+    books->aux_book = aux_book_new(books->env, books->sharechain, note_foreign_pair, books);
     books->breakdowns = breakdowns_new();
     books->own_breakdowns =
         own_breakdowns_new(books->env, books->sharechain, books->store, books->miner_book);
@@ -93,26 +99,25 @@ bool books_save(struct books *books, size_t *done)
     return true;
 }
 
-// Records which auxiliary script belongs to the share's payout script. Doing so here also covers
-// shares that no link credits, or that have left the window when the node catches up.
-static void note_pair(struct books *books, const struct share_info *info)
-{
-    ledger_add_pair(books->ledger, &(struct payee){info->payout_script, info->aux_script});
-}
-
+// Noting the pair here also covers shares that no link credits, or that have left the window when
+// the node catches up. A grain of this node may be a guest's, so only note_share adds own pairs.
 static void note_grain(struct books *books, const struct new_share *grain)
 {
-    note_pair(books, &grain->share->info);
+    const struct share_info *info = &grain->share->info;
+    note_foreign_pair(books, &(struct payee){info->payout_script, info->aux_script});
     ledger_note_share(books->ledger, grain);
 }
 
-// Records the pair of payout scripts at a session's first share. A small miner may need days for a
-// grain, but its payments file must list both coins right away, even after a restore. Guests are
-// skipped: such shares cost them little, so they could fill the store.
+// Records an own pair at a session's first share. A small miner may need days for a grain, but its
+// payments file must list both coins right away, even after a restore. Each share that can earn
+// something does it again, for a session that is older than a repair or a live upgrade.
 static void note_share(struct books *books, const struct stratum_checked_share *checked)
 {
-    if (miner_book_checked(books->miner_book, checked, now_of(books)) && !checked->is_guest)
-        ledger_add_pair(books->ledger, checked->share->payee);
+    bool is_first = miner_book_checked(books->miner_book, checked, now_of(books));
+    bool may_earn = checked->is_grain || checked->is_block || checked->is_aux_block;
+    if ((is_first || may_earn) && checked->share != nullptr && !checked->is_guest &&
+        books->pool->aux_chain != nullptr)
+        pair_book_add_own(ledger_pairs(books->ledger), checked->share->payee);
 }
 
 // A login makes no address the owner's, but the tax file names it.
@@ -120,7 +125,7 @@ static void note_login(struct books *books, const struct stratum_session_view *m
 {
     miner_book_connected(books->miner_book, miner, now_of(books));
     if (!miner->is_guest && miner->aux_payout != nullptr)
-        ledger_add_pair(books->ledger, &(struct payee){.aux = *miner->aux_payout});
+        pair_book_add_login(ledger_pairs(books->ledger), miner->aux_payout);
 }
 
 void books_apply(struct books *books, const struct event *event)
@@ -174,6 +179,7 @@ void books_follow(struct books *books, const struct books_tips *tips, struct now
     repair_follow(&books->repair, books->ledger, book_clock_now(&books->clock, now));
     bool has_more = ledger_follow(books->ledger);
     aux_book_follow(books->aux_book, tips->aux);
+    has_more |= pair_book_follow(ledger_pairs(books->ledger), books->aux_book);
     has_more |= own_breakdowns_follow(books->own_breakdowns, books->ledger,
                                       book_clock_now(&books->clock, now));
     if (has_more || aux_book_has_more(books->aux_book))

@@ -28,8 +28,7 @@ struct breakdown_round {
     struct due_block *blocks;
     size_t count, capacity, done;
     struct script_list own[COINS_COUNT];
-    size_t paired;       // payout scripts whose auxiliary ones have been read
-    struct script after; // the last auxiliary script of a page; size 0: none
+    size_t paired; // payout scripts whose auxiliary ones have been read
 };
 
 struct own_breakdowns {
@@ -128,21 +127,25 @@ static void begin_round(struct own_breakdowns *book, const struct ledger *ledger
     sort_scripts(&book->round.own[COIN_OWN]);
 }
 
-// False if a read is pending.
-static bool read_pairs(struct own_breakdowns *book)
+static bool add_aux_script(void *list, const struct script *aux)
 {
-    struct breakdown_round *round = &book->round;
+    add_script(list, aux);
+    return true;
+}
+
+// False if a read is pending.
+static bool read_pairs(struct breakdown_round *round, const struct pair_book *pairs)
+{
     const struct script_list *payouts = &round->own[COIN_OWN];
+    struct script_list *list = &round->own[COIN_AUX];
     for (size_t reads = 0; reads < PAIRS_AT_ONCE && round->paired < payouts->count; reads++) {
-        struct payments_scripts page;
-        if (payments_read_aux_scripts(book->store, &payouts->items[round->paired],
-                                      round->after.size > 0 ? &round->after : nullptr,
-                                      &page) == FOUND_LATER)
+        const size_t count = list->count;
+        if (!pair_book_each(pairs, COIN_OWN, &payouts->items[round->paired], add_aux_script,
+                            list)) {
+            list->count = count;
             return false;
-        for (size_t i = 0; i < page.count; i++)
-            add_script(&round->own[COIN_AUX], &page.items[i]);
-        round->after = page.has_more ? page.items[page.count - 1] : (struct script){.size = 0};
-        round->paired += page.has_more ? 0 : 1;
+        }
+        round->paired++;
     }
     if (round->paired == payouts->count)
         sort_scripts(&round->own[COIN_AUX]);
@@ -195,7 +198,7 @@ bool own_breakdowns_follow(struct own_breakdowns *book, const struct ledger *led
         return false;
     struct due_block *block = &round->blocks[round->done];
     if (block->tally.coin == COIN_AUX && round->paired < round->own[COIN_OWN].count)
-        return read_pairs(book);
+        return read_pairs(round, ledger_pairs(ledger));
     enum tally_result result = save_block(book, block);
     if (result == TALLY_STEPPED || result == TALLY_LATE)
         return result == TALLY_STEPPED;

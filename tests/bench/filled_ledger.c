@@ -101,7 +101,8 @@ void filled_ledger_make(const struct filled_spec *spec, const char *grown)
             continue;
     }
     for (uint32_t i = 0; i < spec->addresses; i++)
-        ledger_add_pair(filling.ledger, &(struct payee){maker_script(i), maker_aux_script(i)});
+        pair_book_add_own(ledger_pairs(filling.ledger),
+                          &(struct payee){maker_script(i), maker_aux_script(i)});
     for (uint32_t day = 1; day <= spec->days; day++)
         add_day(&filling, day, (uint32_t)(now_s - (int64_t)(spec->days - day + 1) * DAY_S));
     // A node that has read the auxiliary chain does not take these payments for those of an earlier

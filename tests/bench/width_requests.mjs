@@ -28,6 +28,9 @@ async function disconnectOne(wide) {
 
 export const NOT_MEASURED = {
     'GET /events': 'a stream without an end: web_bench',
+    'POST /pairs/add': 'one put, whatever the number of miners',
+    'POST /pairs/remove': 'two reads and one put, whatever the number of miners',
+    'shoal pair': 'the work of POST /pairs/add or /pairs/remove',
     'POST /restore': 'the work of `shoal restore`, and then a start',
     'POST /upgrade': 'replaces the process: upgrade_bench',
     'shoal upgrade': 'replaces the process: upgrade_bench',

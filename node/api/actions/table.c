@@ -12,6 +12,8 @@ static const struct action *const actions[] = {
     &action_miners_record,
     &action_workers_remove,
     &action_workers_reset_best,
+    &action_pairs_add,
+    &action_pairs_remove,
     &action_log_level,
     &action_notifications_add,
     &action_notifications_remove,

@@ -9,7 +9,8 @@ extern const struct action action_config_reload, action_peers_ban, action_peers_
     action_miners_ban, action_miners_unban, action_miners_disconnect, action_workers_remove,
     action_log_level, action_notifications_add, action_notifications_remove,
     action_notifications_test, action_new_block, action_drain, action_undrain, action_rejoin,
-    action_first_node, action_upgrade, action_miners_record, action_workers_reset_best;
+    action_first_node, action_upgrade, action_miners_record, action_workers_reset_best,
+    action_pairs_add, action_pairs_remove;
 extern const struct action action_settings, action_settings_daemon, action_settings_aux_daemon,
     action_settings_templates, action_settings_pool, action_settings_seeds, action_settings_ports,
     action_settings_fall_back, action_settings_prices, action_settings_hosts,

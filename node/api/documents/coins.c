@@ -13,6 +13,15 @@ bool document_coins_is_aux(const struct document_sources *sources, enum coin coi
     return chain_params_is_aux(document_chain_params(sources, coin));
 }
 
+bool document_coins_find_aux(const struct document_sources *sources, enum coin *aux)
+{
+    for (*aux = COIN_AUX; *aux < COINS_RECORDED_MAX; ++*aux) {
+        if (document_coins_has(sources, *aux) && document_coins_is_aux(sources, *aux))
+            return true;
+    }
+    return false;
+}
+
 bool document_coins_read(const struct document_sources *sources, struct document_call *call,
                          enum coin *coin)
 {

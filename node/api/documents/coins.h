@@ -21,6 +21,8 @@ bool document_coins_read_address(const struct document_sources *sources, struct 
 // True if the pool pays the coin, or the records have payments or gaps of it.
 bool document_coins_has(const struct document_sources *sources, enum coin coin);
 bool document_coins_is_aux(const struct document_sources *sources, enum coin coin);
+// Finds the auxiliary coin of the pool, or else one of an earlier pool.
+bool document_coins_find_aux(const struct document_sources *sources, enum coin *aux);
 // Finds the coin that was mined together with this one.
 bool document_coins_find_other(const struct document_sources *sources, enum coin coin,
                                enum coin *other);

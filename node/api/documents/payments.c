@@ -10,20 +10,32 @@
 
 #define BATCHES_AT_ONCE 20
 
-bool document_payments_begin(const struct document_sources *sources, struct document_call *call,
-                             struct document_payments *payments)
+static bool find_payees(const struct document_sources *sources, struct document_call *call,
+                        struct document_payments *payments)
 {
     struct view_payments *paid = &payments->paid;
     struct view_paid *asked = &paid->payees[0];
-    if (payments->has_begun)
-        return true;
     if (!document_coins_read_address(sources, call, &asked->coin, &asked->script) ||
         !document_period_read(call, &payments->period))
         return false;
     document_period_bounds(&payments->period, &paid->since_s, &paid->end_s);
     paid->is_aux = document_coins_is_aux(sources, asked->coin);
     paid->has_other = document_coins_find_other(sources, asked->coin, &paid->other);
-    payments->has_begun = document_found(call, view_payments_begin(sources->view, paid));
+    payments->left_out.coin = paid->other;
+    payments->left_out.since_s = paid->since_s;
+    payments->left_out.end_s = paid->end_s;
+    return document_found(call, view_payments_begin(sources->view, paid));
+}
+
+bool document_payments_begin(const struct document_sources *sources, struct document_call *call,
+                             struct document_payments *payments)
+{
+    const struct view_payments *paid = &payments->paid;
+    payments->has_payees = payments->has_payees || find_payees(sources, call, payments);
+    if (payments->has_payees && !payments->has_begun)
+        payments->has_begun =
+            !paid->has_other || paid->is_aux || payments->is_later_page ||
+            document_left_out_read(sources, call, &payments->left_out, &paid->payees[0].script, 1);
     return payments->has_begun;
 }
 
@@ -82,6 +94,7 @@ void document_payments_each_note(const struct document_sources *sources,
                  document_coin_label(sources, coin));
         seen(context, &note);
     }
+    document_left_out_each_note(sources, &payments->left_out, seen, context);
     if (!has_aux_side(payments))
         return;
     const char *coin = document_coin_label(sources, paid->other);
@@ -275,7 +288,8 @@ static const struct column payments_columns[] = {
     COLUMN("total", payments_page, call.paid.payees[0].total, COUNT,
            "Payments in the requested days."),
     LIST("related", put_related, related_schema,
-         "Addresses of the other chain that miners have ever named together with this one."),
+         "Addresses of the other chain that miners have named with this one, or that the owner has "
+         "added. A payout address that the owner mines with has none from other miners."),
     LIST("gaps", put_gaps, document_gap_schema,
          "In the requested days; for a payout address those of both coins."),
     LIST("notes", put_notes, payment_csv_note_schema,

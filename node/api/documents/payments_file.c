@@ -105,9 +105,11 @@ static void read_address_page(const struct document_sources *sources, struct doc
                               struct file_page *out)
 {
     const struct api_value *after = document_value(call, "after");
-    struct document_payments payments = {.has_begun = false};
-    if (!begin_file(sources, call, &payments))
+    struct document_payments *begun = document_state(call, sizeof(*begun), nullptr);
+    begun->is_later_page = after->is_given;
+    if (!begin_file(sources, call, begun))
         return;
+    struct document_payments payments = *begun; // after a late read, the page begins again
     struct view_paid *paid = payments.paid.payees, *end = paid + payments.paid.count;
     out->chain = document_chain_params(sources, paid->coin)->name;
     while (after->is_given && paid < end &&
@@ -242,6 +244,37 @@ static struct payment_csv_note scope_of(const struct document_sources *sources,
     return scope;
 }
 
+struct miners_left_out {
+    struct document_left_out pairs;
+    struct document_scripts known;
+};
+
+static void clear_left_out(void *state)
+{
+    free(((struct miners_left_out *)state)->known.items);
+}
+
+// Adds the notes on the pairs of this node's miners that do not count. False if the call is
+// repeated.
+static bool note_left_out(const struct document_sources *sources, struct document_call *call,
+                          const struct payment_walk *period, struct payment_csv *file)
+{
+    enum coin aux;
+    if (!document_coins_find_aux(sources, &aux))
+        return true;
+    struct miners_left_out *state = document_state(call, sizeof(*state), clear_left_out);
+    if (state->known.count == 0) {
+        document_list_known_here(sources, &state->known);
+        state->pairs = (struct document_left_out){aux, period->since_s, period->end_s,
+                                                  .is_of_all_miners = true};
+    }
+    if (!document_left_out_read(sources, call, &state->pairs, state->known.items,
+                                state->known.count))
+        return false;
+    document_left_out_each_note(sources, &state->pairs, add_note, file);
+    return true;
+}
+
 static void read_miners_page(const struct document_sources *sources, struct document_call *call,
                              struct file_page *page)
 {
@@ -261,6 +294,9 @@ static void read_miners_page(const struct document_sources *sources, struct docu
     miners.coin = walk.coin;
     walk.filter =
         strcmp(document_value(call, "miners")->text, "all") == 0 ? nullptr : filter_miners;
+    if (walk.filter != nullptr && !after->is_given &&
+        !note_left_out(sources, call, &walk, &page->file))
+        return;
     page->scope = scope_of(sources, call, walk.filter == nullptr);
     add_miners(sources, call, &walk, page);
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {

@@ -226,26 +226,31 @@ static void see_miner(const struct document_sources *sources, const struct scrip
     row->is_own = !document_is_guest(sources, payout);
 }
 
+struct miner_search {
+    const struct document_sources *sources;
+    struct document_paid_payee *row;
+};
+
+static bool see_paired_miner(void *context, const struct script *payout)
+{
+    const struct miner_search *search = context;
+    see_miner(search->sources, payout, search->row);
+    return !search->row->is_own;
+}
+
 enum found document_find_miner(const struct document_sources *sources,
                                struct document_paid_payee *row)
 {
-    struct payments_scripts payouts = {.has_more = true};
-    struct script last = {.size = 0};
+    const struct pair_book *pairs = ledger_pairs(sources->books->ledger);
     if (!document_coins_is_aux(sources, row->payee.coin)) {
         see_miner(sources, row->payee.script, row);
         return FOUND_YES;
     }
-    while (payouts.has_more && !row->is_own) {
-        if (payments_read_payouts(sources->store, row->payee.script, &last, &payouts) ==
-            FOUND_LATER)
-            return FOUND_LATER;
-        for (size_t i = 0; i < payouts.count && !row->is_own; i++) {
-            last = payouts.items[i];
-            see_miner(sources, &last, row);
-        }
-    }
+    if (!pair_book_each(pairs, COIN_AUX, row->payee.script, see_paired_miner,
+                        &(struct miner_search){sources, row}))
+        return FOUND_LATER;
     enum found login =
-        row->has_logged_in ? FOUND_YES : payments_find_aux_login(sources->store, row->payee.script);
+        row->has_logged_in ? FOUND_YES : pair_book_find_login(pairs, row->payee.script);
     row->has_logged_in = login == FOUND_YES;
     return login == FOUND_NO && row->has_miner ? FOUND_YES : login;
 }

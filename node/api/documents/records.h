@@ -3,8 +3,7 @@
 #ifndef SHOAL_NODE_API_DOCUMENTS_RECORDS_H
 #define SHOAL_NODE_API_DOCUMENTS_RECORDS_H
 
-#include "node/api/documents/coins.h"
-#include "node/base/text/payment_csv.h"
+#include "node/api/documents/left_out.h"
 #include "node/view/money/payments.h"
 
 // clang-format off
@@ -86,17 +85,19 @@ void document_note_forgotten(const struct document_sources *sources, struct docu
 struct document_payments {
     struct document_period period;
     struct view_payments paid;
-    bool has_begun;
+    struct document_left_out left_out;
+    bool is_later_page; // set by the caller; such a page does not repeat the notes of left_out
+    bool has_payees, has_begun;
 };
-// Reads the address, its coin and the days, and finds the payees, unless an earlier attempt has.
-// False if the call has failed. `payments` begins zeroed; clear `paid` in any case.
+// Reads the address, its coin and the days, and finds the payees and the pairs that are left out,
+// unless earlier attempts have. False if the call has failed or is repeated.
+// `payments` begins zeroed; clear `paid` in any case.
 bool document_payments_begin(const struct document_sources *sources, struct document_call *call,
                              struct document_payments *payments);
 // For a payout address, the gaps are those of both coins.
 void document_payments_each_gap(const struct document_sources *sources,
                                 const struct document_payments *payments, document_gap_seen *seen,
                                 void *context);
-typedef void document_note_seen(void *context, const struct payment_csv_note *note);
 // The notes on payments that the records leave out, if this is the first page. Then those on the
 // payments read so far that belong to several payout addresses.
 void document_payments_each_note(const struct document_sources *sources,

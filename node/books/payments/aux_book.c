@@ -4,7 +4,6 @@
 #include "node/base/collections/map.h"
 #include "node/base/memory.h"
 #include "node/base/collections/ring.h"
-#include "node/books/payments/payments.h"
 #include "node/coin/block_template.h"
 #include "node/coin/pow/sha256.h"
 
@@ -44,7 +43,8 @@ struct aux_sums {
 
 struct aux_book {
     struct sharechain *chain;
-    struct store *store;
+    aux_pair_seen *seen;
+    void *context;
     struct map *pairs;
     struct map *sums;                  // by the key of the pair without an auxiliary address
     struct aux_link *oldest, *newest;  // one after another on the best chain
@@ -56,7 +56,7 @@ struct aux_book {
     bool has_more;
 };
 
-static struct hash256 pair_key(const struct script *payout, const struct script *aux)
+struct hash256 aux_pair_key(const struct script *payout, const struct script *aux)
 {
     struct sha256 sha = sha256_init();
     sha256_update(&sha, &payout->size, sizeof(payout->size));
@@ -67,7 +67,7 @@ static struct hash256 pair_key(const struct script *payout, const struct script 
 
 static struct aux_pair *pair_get(struct aux_book *book, const struct credited_share *share)
 {
-    struct hash256 key = pair_key(&share->payout_script, &share->aux_script);
+    struct hash256 key = aux_pair_key(&share->payout_script, &share->aux_script);
     struct aux_pair *pair = map_find(book->pairs, &key);
     if (pair != nullptr)
         return pair;
@@ -75,13 +75,14 @@ static struct aux_pair *pair_get(struct aux_book *book, const struct credited_sh
     pair->payout = share->payout_script;
     pair->aux = share->aux_script;
     map_set(book->pairs, &key, pair);
-    payments_add_pair(book->store, &(struct payee){pair->payout, pair->aux});
+    if (book->seen != nullptr)
+        book->seen(book->context, &(struct payee){pair->payout, pair->aux});
     return pair;
 }
 
 static void sums_change(struct aux_book *book, const struct aux_part *part, bool is_added)
 {
-    struct hash256 key = pair_key(&part->pair->payout, &(struct script){.size = 0});
+    struct hash256 key = aux_pair_key(&part->pair->payout, &(struct script){.size = 0});
     struct aux_sums *sums = map_find(book->sums, &key);
     if (sums == nullptr) {
         sums = memory_new(1, sizeof(*sums));
@@ -106,7 +107,7 @@ static void pair_take(struct aux_book *book, const struct aux_part *part)
     pair->shares -= part->shares;
     if (pair->shares > 0)
         return;
-    struct hash256 key = pair_key(&pair->payout, &pair->aux);
+    struct hash256 key = aux_pair_key(&pair->payout, &pair->aux);
     map_remove(book->pairs, &key);
     free(pair);
 }
@@ -174,10 +175,11 @@ static void link_remove(struct aux_book *book, struct aux_link *link)
     link_free(book, link);
 }
 
-struct aux_book *aux_book_new(const struct env *env, struct sharechain *chain, struct store *store)
+struct aux_book *aux_book_new(const struct env *env, struct sharechain *chain, aux_pair_seen *seen,
+                              void *context)
 {
     struct aux_book *book = memory_new(1, sizeof(*book));
-    *book = (struct aux_book){chain, store, .pairs = map_new(env), .sums = map_new(env)};
+    *book = (struct aux_book){chain, seen, context, .pairs = map_new(env), .sums = map_new(env)};
     return book;
 }
 
@@ -292,6 +294,11 @@ bool aux_book_is_current(const struct aux_book *book)
     return hash_equal(&tip.id, &book->tip);
 }
 
+bool aux_book_has(const struct aux_book *book, const struct hash256 *key)
+{
+    return map_find(book->pairs, key) != nullptr;
+}
+
 const struct aux_pair *aux_book_next(const struct aux_book *book, size_t *cursor)
 {
     return map_next(book->pairs, cursor);
@@ -299,7 +306,7 @@ const struct aux_pair *aux_book_next(const struct aux_book *book, size_t *cursor
 
 double aux_book_paid_part(const struct aux_book *book, const struct script *payout)
 {
-    struct hash256 key = pair_key(payout, &(struct script){.size = 0});
+    struct hash256 key = aux_pair_key(payout, &(struct script){.size = 0});
     const struct aux_sums *sums = map_find(book->sums, &key);
     double all = sums == nullptr ? 0 : u256_to_double(&sums->all);
     return all > 0 ? u256_to_double(&sums->with_address) / all : NAN;

@@ -20,9 +20,12 @@ struct aux_pair {
 };
 // For qsort: by the auxiliary script, then by the payout script.
 int aux_pair_compare_by_aux(const void *a, const void *b);
+struct hash256 aux_pair_key(const struct script *payout, const struct script *aux);
 
-// The arguments are borrowed. Each pair is also saved in the store, if there is one (payments.h).
-struct aux_book *aux_book_new(const struct env *env, struct sharechain *chain, struct store *store);
+typedef void aux_pair_seen(void *context, const struct payee *pair);
+// The arguments are borrowed. `seen` gets each pair that enters the book, and may be nullptr.
+struct aux_book *aux_book_new(const struct env *env, struct sharechain *chain, aux_pair_seen *seen,
+                              void *context);
 void aux_book_free(struct aux_book *book); // nullptr is allowed
 // Reads a limited number of links per call. Call it at every turn of the event loop; it is cheap if
 // there is nothing new. aux: the auxiliary template in use, own or borrowed; nullptr: none.
@@ -32,6 +35,8 @@ bool aux_book_has_more(const struct aux_book *book);
 // True if all links up to the tip have been read, so that the pairs are complete.
 bool aux_book_is_current(const struct aux_book *book);
 
+// True if the book has the pair with this aux_pair_key.
+bool aux_book_has(const struct aux_book *book, const struct hash256 *key);
 // All pairs, in arbitrary order; start with cursor 0. nullptr after the last one.
 const struct aux_pair *aux_book_next(const struct aux_book *book, size_t *cursor);
 // The part of the work of a payout address that names an auxiliary address; NaN without any work.

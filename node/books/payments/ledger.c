@@ -7,10 +7,6 @@
 #include "node/books/payments/earlier_gaps.h"
 #include "node/books/payments/forgotten.h"
 #include "node/books/payments/ledger_state.h"
-#include "node/coin/pow/sha256.h"
-
-// The ledger remembers so many pairs of addresses as saved, so that not every share causes a write.
-#define PAIRS_MAX 4096
 
 // If the store has lost records, saves the period that they may cover (forgotten.h). The period
 // begins DISORDER_S before the newest surviving header or link, whose time may be that far ahead.
@@ -33,14 +29,14 @@ struct ledger *ledger_new(const struct env *env, struct sharechain *chain, struc
     ledger->chain = chain;
     ledger->store = store;
     ledger->started_s = now_s;
-    hash_set_init(&ledger->pairs, env, PAIRS_MAX);
+    ledger->pairs = pair_book_new(env, store);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
         ledger->books[coin] = (struct coin_book){
             .coin = coin,
             .by_id = map_new(env),
             .scan = {.height = -1, .until_s = sharechain_pool(chain)->genesis_time}};
-    ledger->is_loaded = ledger_load(ledger) && date_forgotten(ledger) &&
-                        earlier_gaps_load(ledger) &&
+    ledger->is_loaded = pair_book_load(ledger->pairs) && ledger_load(ledger) &&
+                        date_forgotten(ledger) && earlier_gaps_load(ledger) &&
                         earlier_book_load(&ledger->earlier, store, sharechain_pool(chain));
     // Documents count confirmations from these heights until the daemons report their tips.
     ledger->books[COIN_OWN].tip.height = header_chain_best(sharechain_headers(chain))->height;
@@ -60,7 +56,7 @@ void ledger_free(struct ledger *ledger)
         free(book->found.items);
         map_free(book->by_id);
     }
-    hash_set_clear(&ledger->pairs);
+    pair_book_free(ledger->pairs);
     earlier_book_clear(&ledger->earlier);
     free(ledger->export_txids);
     free(ledger);
@@ -88,37 +84,21 @@ const struct header_node *ledger_find_header(const struct ledger *ledger,
     return header_node_ancestor(best, height);
 }
 
-void ledger_add_pair(struct ledger *ledger, const struct payee *payee)
-{
-    if (payee->aux.size == 0)
-        return;
-    struct hash256 key = sha256d(payee, sizeof(*payee));
-    if (hash_set_has(&ledger->pairs, &key))
-        return;
-    hash_set_add(&ledger->pairs, &key);
-    payments_add_pair(ledger->store, payee);
-    ledger->are_pairs_checked = false;
-}
-
 // Checks for one more paid auxiliary address that its miner is known. After the last one, the
 // store's warning of missing pairs is removed (payments.h). Returns true if there is more to do.
 static bool check_pairs(struct ledger *ledger)
 {
     const struct coin_book *book = &ledger->books[COIN_AUX];
     // An unread block may pay an address without a pair.
-    if (ledger->are_pairs_checked || book->unread.count > 0 ||
-        ledger_complete_height(ledger, COIN_AUX) < book->tip.height || !book->has_tip)
-        return false;
-    enum found paired = payments_check_pair(ledger->store, &ledger->paired);
-    ledger->are_pairs_checked = paired == FOUND_NO;
-    return paired == FOUND_YES;
+    return book->unread.count == 0 && book->has_tip &&
+           ledger_complete_height(ledger, COIN_AUX) >= book->tip.height &&
+           pair_book_check_mark(ledger->pairs);
 }
 
 bool ledger_follow(struct ledger *ledger)
 {
     uint64_t replacements = sharechain_changes(ledger->chain).replacements;
     bool has_more = false;
-    struct link_view tip = sharechain_tip(ledger->chain);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         struct coin_book *book = &ledger->books[coin];
         // The cursor belongs to a share-chain that has been replaced.
@@ -130,11 +110,8 @@ bool ledger_follow(struct ledger *ledger)
     }
     has_more |= ledger_follow_suspects(ledger);
     ledger_follow_headers(ledger);
-    // With a new link, aux_book.c may save the pairs that were missing.
-    ledger->are_pairs_checked &= hash_equal(&tip.id, &ledger->link);
     has_more |= check_pairs(ledger);
     ledger->replacements = replacements;
-    ledger->link = tip.id;
     return has_more;
 }
 
@@ -235,6 +212,11 @@ bool ledger_has_tip(const struct ledger *ledger, enum coin coin)
 int64_t ledger_tip_height(const struct ledger *ledger, enum coin coin)
 {
     return ledger->books[coin].tip.height;
+}
+
+struct pair_book *ledger_pairs(const struct ledger *ledger)
+{
+    return ledger->pairs;
 }
 
 const struct earlier_book *ledger_earlier(const struct ledger *ledger)

@@ -87,6 +87,7 @@
 #include "node/books/payments/ledger_block.h"
 #include "node/books/payments/payments.h"
 #include "node/io/daemon/chain_query.h"
+#include "node/books/payments/pair_book.h"
 #include "sharechain/sharechain.h"
 
 #define LEDGER_OWN_MAX     2000 // blocks of the pool whose outputs stay in memory
@@ -101,6 +102,8 @@ struct ledger *ledger_new(const struct env *env, struct sharechain *chain, struc
 void ledger_free(struct ledger *ledger); // nullptr is allowed
 // False if the store could not be read at the start.
 bool ledger_is_loaded(const struct ledger *ledger);
+// Tells whose the auxiliary payments are.
+struct pair_book *ledger_pairs(const struct ledger *ledger);
 
 // Adding blocks
 
@@ -119,8 +122,6 @@ void ledger_keep_bytes(struct ledger *ledger, struct ledger_block *block, const 
 void ledger_drop_bytes(struct ledger *ledger, struct ledger_block *block);
 enum found ledger_read_bytes(struct ledger *ledger, const struct ledger_block *block,
                              struct buffer *out);
-// As payments_add_pair, but cheap for a pair that was added lately.
-void ledger_add_pair(struct ledger *ledger, const struct payee *payee);
 void ledger_add_gap(struct ledger *ledger, enum coin coin, const struct gap *gap);
 // Takes one step of the work that needs no daemon: it adds the block of a new share, follows the
 // headers, retries payments that wait for the disk, and removes an old block. Call it at every turn

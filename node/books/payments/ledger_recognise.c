@@ -30,7 +30,7 @@ static void add_solo(struct ledger *ledger, struct ledger_block facts, struct so
     if (known != nullptr && block_is_found_here(known))
         return;
     if (facts.coin == COIN_AUX)
-        ledger_add_pair(ledger, &(struct payee){solo->miner, solo->output.script});
+        pair_book_add_foreign(ledger->pairs, &(struct payee){solo->miner, solo->output.script});
     ledger_adopt(ledger, &facts);
 }
 

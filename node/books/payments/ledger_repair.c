@@ -41,13 +41,11 @@ bool ledger_renew(struct ledger *ledger, int64_t now_s)
     if (!earlier_gaps_load(ledger))
         return false;
     renew_book(ledger, &ledger->books[COIN_OWN], now_s);
+    pair_book_renew(ledger->pairs);
     if (pool->aux_chain == nullptr)
         return true;
     renew_book(ledger, &ledger->books[COIN_AUX], now_s);
-    hash_set_empty(&ledger->pairs);
     payments_mark_unpaired(ledger->store, now_s);
-    ledger->paired = (struct script){.size = 0};
-    ledger->are_pairs_checked = false;
     return true;
 }
 

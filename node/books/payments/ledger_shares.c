@@ -210,7 +210,8 @@ static enum found add_share(struct ledger *ledger, struct coin_book *book, const
     found = sharechain_share_outputs(ledger->chain, id, book->coin, outputs, &facts.outputs_count);
     if (book->coin == COIN_AUX && found == FOUND_YES) {
         make_aux_block(&facts, &share, header);
-        ledger_add_pair(ledger, &(struct payee){share.info.payout_script, share.info.aux_script});
+        pair_book_add_foreign(ledger->pairs,
+                              &(struct payee){share.info.payout_script, share.info.aux_script});
         ledger_add(ledger, &facts);
     }
     if (book->coin == COIN_AUX || found == FOUND_LATER)

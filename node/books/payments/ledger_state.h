@@ -129,14 +129,9 @@ struct ledger {
     int64_t started_s;
     bool is_loaded;
     uint64_t arrivals; // counts the blocks that were added since the start
-    // The share-chain had this number of replacements and this tip at the last ledger_follow.
+    // The share-chain had this number of replacements at the last ledger_follow.
     uint64_t replacements;
-    struct hash256 link;
-    // These pairs of a miner's payout address and auxiliary address were saved lately.
-    struct hash_set pairs;
-    // payments_check_pair continues after this address.
-    struct script paired;
-    bool are_pairs_checked;
+    struct pair_book *pairs;
     struct coin_book books[COINS_COUNT];
     struct earlier_book earlier;
     struct known_txid *export_txids;

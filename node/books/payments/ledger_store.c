@@ -421,15 +421,20 @@ static bool derive_states(struct ledger *ledger, struct coin_book *book)
     return true;
 }
 
-// Earlier releases saved no pairs of addresses, except in the records of solo blocks.
+// Earlier releases saved no pairs of addresses, except in the records of solo blocks. A pair that
+// the book has keeps its origin, because the finder may be a guest.
 static bool derive_pairs(struct ledger *ledger)
 {
     const struct block_array *found = &ledger->books[COIN_AUX].found;
     struct payments_scripts paid;
     for (size_t i = 0; i < found->count; i++) {
         const struct ledger_block *block = found->items[i];
-        payments_add_pair(ledger->store,
-                          &(struct payee){block->payout_script, block->find.aux_script});
+        const struct payee pair = {block->payout_script, block->find.aux_script};
+        enum found known = pair.aux.size == 0 ? FOUND_YES : pair_book_find(ledger->pairs, &pair);
+        if (known == FOUND_LATER)
+            return false;
+        if (known == FOUND_NO)
+            pair_book_add_own(ledger->pairs, &pair);
     }
     enum found has_paid = payments_read_payees(ledger->store, COIN_AUX, nullptr, &paid);
     if (has_paid == FOUND_YES)

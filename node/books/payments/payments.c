@@ -146,118 +146,50 @@ enum found payments_find_any(struct store *store, enum coin coin, const struct s
     return record_any(store, RECORD_PAYMENT, buffer_view(&prefix));
 }
 
-// A walk over the scripts in keys of the form prefix || size of script || script || more.
-struct script_keys {
-    enum record_kind kind;
-    struct bytes_view prefix;
-    struct script script; // the last one read
-};
-
-static bool read_script(void *context, struct bytes_view key, struct bytes_view)
+static bool read_payee(void *context, struct bytes_view key, struct bytes_view)
 {
-    struct script_keys *keys = context;
+    struct script *script = context;
     struct reader remainder = reader_init(key.data, key.size);
-    read_view(&remainder, keys->prefix.size);
+    read_u8(&remainder);
     uint8_t size = read_u8(&remainder);
-    keys->script =
-        (struct script){.size = size <= SCRIPT_SIZE_MAX && size <= remainder.left ? size : 0};
-    read_bytes(&remainder, keys->script.bytes, keys->script.size);
+    *script = (struct script){.size = size <= SCRIPT_SIZE_MAX && size <= remainder.left ? size : 0};
+    read_bytes(&remainder, script->bytes, script->size);
     return false;
 }
 
-// Advances to the next script that has an address. It seeks past the records of the last one, so
-// the cost does not grow with the payments.
-static enum found next_script(struct store *store, struct script_keys *keys)
+// It seeks past the records of the last script, so the cost does not grow with the payments.
+enum found payments_next_payee(struct store *store, enum coin coin, struct script *script)
 {
+    const uint8_t prefix = (uint8_t)coin;
     do {
-        const struct script last = keys->script;
+        const struct script last = *script;
         struct buffer from = BUFFER_ON_STACK(STORE_KEY_SIZE_MAX);
-        write_bytes(&from, keys->prefix.data, keys->prefix.size);
-        write_script(&from, &last);
-        write_u32_be(&from, UINT32_MAX); // above every height
-        enum found found = record_each(store, &(struct record_walk){.kind = keys->kind,
-                                                                    .prefix = keys->prefix,
+        payments_write_key(&from, coin, &last, UINT32_MAX); // above every height
+        enum found found = record_each(store, &(struct record_walk){.kind = RECORD_PAYMENT,
+                                                                    .prefix = {&prefix, 1},
                                                                     .from = buffer_view(&from),
                                                                     .count_max = 1,
-                                                                    .visitor = read_script,
-                                                                    .context = keys});
+                                                                    .visitor = read_payee,
+                                                                    .context = script});
         if (found != FOUND_YES)
             return found;
-        if (keys->script.size == 0 || script_equal(&keys->script, &last))
+        if (script->size == 0 || script_equal(script, &last))
             return FOUND_NO;
-    } while (script_kind(keys->script.bytes, keys->script.size) == SCRIPT_OTHER);
+    } while (script_kind(script->bytes, script->size) == SCRIPT_OTHER);
     return FOUND_YES;
-}
-
-static enum found read_scripts(struct store *store, struct script_keys keys,
-                               const struct script *after, struct payments_scripts *page)
-{
-    enum found found;
-    if (after != nullptr)
-        keys.script = *after;
-    page->count = 0;
-    while ((found = next_script(store, &keys)) == FOUND_YES && page->count < PAYMENTS_SCRIPTS_MAX)
-        page->items[page->count++] = keys.script;
-    page->has_more = found == FOUND_YES;
-    return found == FOUND_NO && page->count > 0 ? FOUND_YES : found;
 }
 
 enum found payments_read_payees(struct store *store, enum coin coin, const struct script *after,
                                 struct payments_scripts *page)
 {
-    const uint8_t prefix = (uint8_t)coin;
-    return read_scripts(store, (struct script_keys){.kind = RECORD_PAYMENT, .prefix = {&prefix, 1}},
-                        after, page);
-}
-
-static void put_pair(struct store *store, enum record_kind kind, const struct script *script,
-                     const struct script *other)
-{
-    static const uint8_t version = VERSION;
-    struct buffer key = BUFFER_ON_STACK(STORE_KEY_SIZE_MAX);
-    write_script(&key, script);
-    write_script(&key, other);
-    record_put(store, kind, buffer_view(&key), (struct bytes_view){&version, sizeof(version)});
-}
-
-void payments_add_pair(struct store *store, const struct payee *payee)
-{
-    if (store == nullptr || payee->aux.size == 0)
-        return;
-    if (payee->payout.size == 0) {
-        record_put(store, RECORD_AUX_LOGIN, (struct bytes_view){payee->aux.bytes, payee->aux.size},
-                   RECORD_NO_KEY);
-        return;
-    }
-    put_pair(store, RECORD_PAIR, &payee->payout, &payee->aux);
-    put_pair(store, RECORD_REVERSE_PAIR, &payee->aux, &payee->payout);
-}
-
-enum found payments_find_aux_login(struct store *store, const struct script *aux)
-{
-    return record_any(store, RECORD_AUX_LOGIN, (struct bytes_view){aux->bytes, aux->size});
-}
-
-static enum found read_pairs(struct store *store, enum record_kind kind,
-                             const struct script *script, const struct script *after,
-                             struct payments_scripts *page)
-{
-    struct buffer prefix = BUFFER_ON_STACK(PREFIX_SIZE_MAX);
-    write_script(&prefix, script);
-    return read_scripts(store, (struct script_keys){.kind = kind, .prefix = buffer_view(&prefix)},
-                        after, page);
-}
-
-enum found payments_read_aux_scripts(struct store *store, const struct script *payout,
-                                     const struct script *after, struct payments_scripts *page)
-{
-    return read_pairs(store, RECORD_PAIR, payout, after, page);
-}
-
-enum found payments_read_payouts(struct store *store, const struct script *aux,
-                                 const struct script *after, struct payments_scripts *page)
-{
-    return read_pairs(store, RECORD_REVERSE_PAIR, aux, after, page);
+    struct script script = after != nullptr ? *after : (struct script){.size = 0};
+    enum found found;
+    page->count = 0;
+    while ((found = payments_next_payee(store, coin, &script)) == FOUND_YES &&
+           page->count < PAYMENTS_SCRIPTS_MAX)
+        page->items[page->count++] = script;
+    page->has_more = found == FOUND_YES;
+    return found == FOUND_NO && page->count > 0 ? FOUND_YES : found;
 }
 
 static void unpaired_fields(struct codec *codec, int64_t *until_s)
@@ -286,25 +218,7 @@ enum found payments_read_unpaired(struct store *store, int64_t *until_s)
     return FOUND_YES;
 }
 
-enum found payments_check_pair(struct store *store, struct script *paired)
+void payments_unmark_unpaired(struct store *store)
 {
-    const uint8_t coin = COIN_AUX;
-    struct script_keys paid = {RECORD_PAYMENT, {&coin, 1}, *paired};
-    struct payments_scripts payouts;
-    int64_t until_s;
-    enum found found = payments_read_unpaired(store, &until_s);
-    if (found != FOUND_YES)
-        return found;
-    found = next_script(store, &paid);
-    if (found == FOUND_NO)
-        record_remove(store, RECORD_UNPAIRED, RECORD_NO_KEY);
-    if (found == FOUND_YES)
-        found = payments_read_payouts(store, &paid.script, nullptr, &payouts);
-    if (found != FOUND_YES)
-        return found;
-    // A repair may have lost the other record of a pair.
-    for (size_t i = 0; i < payouts.count; i++)
-        put_pair(store, RECORD_PAIR, &payouts.items[i], &paid.script);
-    *paired = paid.script;
-    return FOUND_YES;
+    record_remove(store, RECORD_UNPAIRED, RECORD_NO_KEY);
 }

@@ -60,20 +60,8 @@ struct payments_scripts {
 // one of the previous page; nullptr: from the first on. FOUND_NO: the page is empty.
 enum found payments_read_payees(struct store *store, enum coin coin, const struct script *after,
                                 struct payments_scripts *page);
-
-// Records that a miner has named these two addresses together:
-//   RECORD_PAIR           size of payout || payout || size of aux || aux -> version
-//   RECORD_REVERSE_PAIR   size of aux || aux || size of payout || payout -> version
-// Without a payout script, it records only that a login has named the auxiliary one:
-//   RECORD_AUX_LOGIN      aux -> nothing
-void payments_add_pair(struct store *store, const struct payee *payee);
-enum found payments_find_aux_login(struct store *store, const struct script *aux);
-// Reads the auxiliary scripts that were ever named with a payout script, as above.
-enum found payments_read_aux_scripts(struct store *store, const struct script *payout,
-                                     const struct script *after, struct payments_scripts *page);
-// The reverse: the payout scripts that were ever named with an auxiliary script.
-enum found payments_read_payouts(struct store *store, const struct script *aux,
-                                 const struct script *after, struct payments_scripts *page);
+// Advances *script (size 0: to the first) to the next one with payments and an address.
+enum found payments_next_payee(struct store *store, enum coin coin, struct script *script);
 
 // Earlier releases saved no pairs, and a repair or a restore can lose some. Saves a mark that the
 // auxiliary payments up to this time may lack their pairs, so that documents can say so:
@@ -81,8 +69,6 @@ enum found payments_read_payouts(struct store *store, const struct script *aux,
 void payments_mark_unpaired(struct store *store, int64_t until_s);
 // Sets *until_s to that time, or to 0 without the mark. It takes one read.
 enum found payments_read_unpaired(struct store *store, int64_t *until_s);
-// Looks at the paid auxiliary script that follows *paired (size 0: the first), and removes the mark
-// if there is none. FOUND_YES: that script has a pair and is in *paired now, so call again.
-enum found payments_check_pair(struct store *store, struct script *paired);
+void payments_unmark_unpaired(struct store *store);
 
 #endif

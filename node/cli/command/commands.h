@@ -28,6 +28,7 @@ command_run command_account, command_token, command_audit;
 // ban, unban, forget, record, log-level, reload, drain, undrain, rejoin, first-node, new-block.
 command_run command_operate;
 command_run command_disconnect;
+command_run command_pair;
 command_run command_report, command_recording;
 // upgrade: the installed version takes over from the running one.
 command_run command_upgrade;

@@ -89,6 +89,12 @@ const struct command_verb command_token_verbs[] = {
     {},
 };
 
+const struct command_verb command_pair_verbs[] = {
+    {"add", "LITECOIN DOGECOIN", "count the second address for the first", nullptr, false},
+    {"remove", "LITECOIN DOGECOIN", "stop counting it", nullptr, false},
+    {},
+};
+
 static const struct command_option authority_sign_options[] = {
     {"for", "TIME", "lifetime of the certificate, from 1d to 3650d. Default: 180d", false},
     {},

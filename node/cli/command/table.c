@@ -339,6 +339,13 @@ const struct command command_table[] = {
      .examples = "# Count anew after tuning a miner\n"
                  "shoal reset-best bitaxe\n",
      .options = reset_options, .keys = COMMAND_KEYS_DATA, .run = command_operate},
+    {"pair", COMMAND_GROUP_OPERATE, "", "say which Dogecoin addresses are yours",
+     .description =
+         "The tax file of a Litecoin address has the payments to the Dogecoin addresses that your "
+         "own miners have named with it. Add an address that you have used only at another node "
+         "or for rented hashrate, and remove one that is not yours. This applies to payments of "
+         "any age, and changes no payout.",
+     .keys = COMMAND_KEYS_DATA, .verbs = command_pair_verbs, .run = command_pair},
     {"report", COMMAND_GROUP_OPERATE, "", "print a fault report without secrets or addresses",
      .description =
          "Has no secrets, and labels in place of names and addresses. Includes the latest "

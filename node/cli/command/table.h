@@ -11,7 +11,8 @@ extern const struct command command_table[];
 
 // The subcommands and longer option lists, defined in options.c.
 extern const struct command_verb command_pool_verbs[], command_account_verbs[],
-    command_token_verbs[], command_authority_verbs[], command_certificate_verbs[];
+    command_token_verbs[], command_authority_verbs[], command_certificate_verbs[],
+    command_pair_verbs[];
 extern const struct command_option command_payouts_options[], command_statement_options[],
     command_work_options[];
 

@@ -49,8 +49,9 @@ static struct ledger_block *note_block(struct node_own_shares *own,
     begin_trace(own, found, block);
     snprintf(block->find.user, sizeof(block->find.user), "%s", found->user);
     block->share = header_id(found->header);
+    // The finder may be a guest. If it is not, the books make the pair an own one.
     if (block->coin == COIN_AUX)
-        ledger_add_pair(own->coins[COIN_AUX].blocks.books->ledger, &paid);
+        pair_book_add_foreign(ledger_pairs(own->coins[COIN_AUX].blocks.books->ledger), &paid);
     hash_to_display(&block->id, text);
     if (block->coin == COIN_AUX)
         log_event(own->core->log, LOG_INFO, "found", "block of the auxiliary chain found",

@@ -125,6 +125,7 @@ void view_beside_each(const struct view_beside *beside, const struct script *scr
 
 // The payouts of the next block of the auxiliary chain.
 struct aux_outlook {
+    const struct pair_book *pairs;
     struct view_payees payees;
     double sum;
     uint64_t value_sats;
@@ -162,7 +163,9 @@ static void add_address(void *context, const struct view_pair *pair)
         &outlook->earnings->addresses[outlook->earnings->addresses_count++];
     const struct script *script = pair->payee.script;
     double part = window_part(outlook, script);
-    outlook->earnings->part += part;
+    const struct payee payee = {*outlook->earnings->payout, *script};
+    if (pair_book_counts(outlook->pairs, &payee) != FOUND_NO)
+        outlook->earnings->part += part;
     *row = (struct view_aux_address){.pair = *pair};
     for (size_t i = 0; i < outlook->outputs_count; i++) {
         if (script_equal(&outlook->outputs[i].script, script))
@@ -221,7 +224,7 @@ static void advise(const struct view *view, const struct view_aux_miners *miners
 void view_aux_earnings_init(struct view_aux_earnings *earnings, const struct view *view,
                             const struct miner_view *miner, const struct view_aux_miners *miners)
 {
-    struct aux_outlook outlook = {.earnings = earnings};
+    struct aux_outlook outlook = {.pairs = ledger_pairs(view->books->ledger), .earnings = earnings};
     *earnings = (struct view_aux_earnings){.payout = &miner->payout};
     read_outlook(&outlook, view);
     view_beside_init(&earnings->beside, view, COIN_OWN);

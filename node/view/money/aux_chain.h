@@ -50,7 +50,7 @@ struct view_aux_earnings {
     size_t addresses_count;
     const struct aux_pair *pairs; // of the payout address, also one without an auxiliary address
     size_t pairs_count;
-    double part;                 // of the window, for all those addresses
+    double part;                 // of the window, for those addresses whose pairs count
     struct odds_payment payment; // the caller copies it from view_earnings
     struct error advice;         // what to do if the miner earns nothing there; else clear
     struct view_beside beside;   // owns the pairs

@@ -68,29 +68,40 @@ static bool is_before_aux(const void *pair, const void *aux)
     return script_compare(&((const struct aux_pair *)pair)->aux, aux) < 0;
 }
 
+struct paid_search {
+    struct news_walk *walk;
+    const struct script *aux;
+};
+
+static bool see_miner(void *context, const struct script *payout)
+{
+    const struct paid_search *search = context;
+    if (view_mines_here(search->walk->view, payout))
+        add_pair(&search->walk->paid, &(struct aux_pair){.payout = *payout, .aux = *search->aux});
+    return true;
+}
+
 // A miner's last payment can be confirmed after its shares have left the window, or after the node
-// has left the pool. Only the ledger's records then have its pair. Returns false if the store has
-// not finished reading them.
+// has left the pool. Only the pair book then has its pair, even if a stranger's share in the window
+// names the same auxiliary address. Returns false if the store has not finished a read.
 static bool find_miners(struct news_walk *walk, const struct script *aux)
 {
+    const struct pair_book *pairs = ledger_pairs(walk->view->books->ledger);
     const struct pair_list *window = &walk->window;
-    struct payments_scripts payouts;
-    size_t first =
+    const size_t before = walk->paid.count;
+    size_t i =
         sorted_index(aux, window->items, window->count, sizeof(*window->items), is_before_aux);
-    size_t end = first;
-    for (; end < window->count && script_equal(&window->items[end].aux, aux); end++) {
-        if (view_mines_here(walk->view, &window->items[end].payout))
-            add_pair(&walk->paid, &window->items[end]);
+    for (; i < window->count && script_equal(&window->items[i].aux, aux); i++) {
+        const struct payee pair = {window->items[i].payout, *aux};
+        enum found counts =
+            view_mines_here(walk->view, &pair.payout) ? pair_book_counts(pairs, &pair) : FOUND_NO;
+        if (counts == FOUND_LATER)
+            return false;
+        if (counts == FOUND_YES)
+            add_pair(&walk->paid, &window->items[i]);
     }
-    if (end > first)
-        return true;
-    if (payments_read_payouts(walk->view->core->store, aux, nullptr, &payouts) == FOUND_LATER)
-        return false;
-    for (size_t i = 0; i < payouts.count; i++) {
-        if (view_mines_here(walk->view, &payouts.items[i]))
-            add_pair(&walk->paid, &(struct aux_pair){.payout = payouts.items[i], .aux = *aux});
-    }
-    return true;
+    return walk->paid.count > before ||
+           pair_book_each(pairs, COIN_AUX, aux, see_miner, &(struct paid_search){walk, aux});
 }
 
 // Fills `paid`. False if a payment could miss its miner, and so would never be reported.
@@ -99,8 +110,12 @@ static bool list_pairs(struct news_walk *walk, const struct ledger_block *block)
     const struct aux_book *book = walk->view->books->aux_book;
     const struct aux_pair *pair;
     bool is_whole = true;
-    if (walk->coin != COIN_AUX || block->is_solo)
+    if (walk->coin != COIN_AUX || block->outputs_count == 0)
         return true;
+    if (block->is_solo)
+        return view_pair_counts(walk->view, block,
+                                &(struct payee){block->payout_script, block->outputs[0].script}) !=
+               FOUND_LATER;
     if (!aux_book_is_current(book))
         return false;
     if (walk->window.count == 0) {

@@ -93,6 +93,13 @@ static const struct script *find_miner(const struct view *view, const struct led
     return is_wanted && skipped == 0 ? payout : nullptr;
 }
 
+enum found view_pair_counts(const struct view *view, const struct ledger_block *block,
+                            const struct payee *pair)
+{
+    return block->coin == COIN_AUX ? pair_book_counts(ledger_pairs(view->books->ledger), pair)
+                                   : FOUND_YES;
+}
+
 size_t view_each_block_payment(const struct view *view, const struct ledger_block *block,
                                const struct view_payment_filter *filter, view_payment_visit *visit,
                                void *context)
@@ -102,11 +109,14 @@ size_t view_each_block_payment(const struct view *view, const struct ledger_bloc
     for (size_t i = 0; i < block->outputs_count; i++) {
         const struct coinbase_output *output = &block->outputs[i];
         const struct script *payout;
+        const size_t before = count;
         for (size_t n = 0;
              (payout = find_miner(view, block, filter, &output->script, n)) != nullptr; n++) {
+            if (view_pair_counts(view, block, &(struct payee){*payout, output->script}) == FOUND_NO)
+                continue;
             struct view_payment payment = payment_of(view, block, output);
             payment.payout = payout;
-            payment.is_repeated = n > 0;
+            payment.is_repeated = count > before;
             visit(context, &payment);
             count++;
         }
@@ -151,27 +161,28 @@ static void add_related(struct view_payments *payments, const struct payments_sc
 }
 
 // The read_* functions return false if the store has not finished a read (FOUND_LATER).
-static bool read_aux_side(struct store *store, struct view_payments *payments)
+static bool read_aux_side(const struct view *view, struct view_payments *payments)
 {
+    const struct pair_book *pairs = ledger_pairs(view->books->ledger);
     struct payments_scripts scripts;
-    if (payments_read_aux_scripts(store, &payments->payees[0].script, nullptr, &scripts) ==
-        FOUND_LATER)
+    if (!pair_book_read(pairs, COIN_OWN, &payments->payees[0].script, &scripts))
         return false;
     add_related(payments, &scripts);
     for (size_t i = 1; i < payments->count; i++) {
         struct view_paid *payee = &payments->payees[i];
-        if (payments_read_payouts(store, &payee->script, nullptr, &scripts) == FOUND_LATER)
+        if (!pair_book_read(pairs, COIN_AUX, &payee->script, &scripts))
             return false;
         payee->is_shared = scripts.count > 1;
     }
-    return payments_read_unpaired(store, &payments->unpaired_until_s) != FOUND_LATER;
+    return payments_read_unpaired(view->core->store, &payments->unpaired_until_s) != FOUND_LATER;
 }
 
 // Adds the payout addresses that are paired with the requested auxiliary address.
-static bool read_own_side(struct store *store, struct view_payments *payments)
+static bool read_own_side(const struct view *view, struct view_payments *payments)
 {
     struct payments_scripts scripts;
-    if (payments_read_payouts(store, &payments->payees[0].script, nullptr, &scripts) == FOUND_LATER)
+    if (!pair_book_read(ledger_pairs(view->books->ledger), COIN_AUX, &payments->payees[0].script,
+                        &scripts))
         return false;
     add_related(payments, &scripts);
     return true;
@@ -180,8 +191,7 @@ static bool read_own_side(struct store *store, struct view_payments *payments)
 enum found view_payments_begin(const struct view *view, struct view_payments *payments)
 {
     payments->count = 1;
-    if (payments->has_other &&
-        !(payments->is_aux ? read_own_side : read_aux_side)(view->core->store, payments))
+    if (payments->has_other && !(payments->is_aux ? read_own_side : read_aux_side)(view, payments))
         return FOUND_LATER;
     for (size_t i = 0; i < payments->count; i++) {
         struct view_paid *payee = &payments->payees[i];

@@ -40,7 +40,11 @@ struct view_payment_filter {
 };
 // True if the book of this node's miners has the address, or had it in an earlier pool.
 bool view_mines_here(const struct view *view, const struct script *payout);
-// Visits the payments of a block in memory, whatever its state is. Returns their number.
+// Finds whether the block's output to pair->aux counts for the miner pair->payout (pair_book.h).
+enum found view_pair_counts(const struct view *view, const struct ledger_block *block,
+                            const struct payee *pair);
+// Visits the payments of a block in memory, whatever its state is, and returns their number. It
+// leaves out a pair that does not count, but does not wait for the disk to learn that.
 size_t view_each_block_payment(const struct view *view, const struct ledger_block *block,
                                const struct view_payment_filter *filter, view_payment_visit *visit,
                                void *context);
@@ -73,7 +77,7 @@ struct view_payments {
     enum coin other;
     bool omits_txids;
 
-    // The requested address, then those of the other chain that miners have named with it.
+    // The requested address, then those of the other chain whose pair with it counts.
     struct view_paid payees[1 + PAYMENTS_SCRIPTS_MAX];
     size_t count;
     bool has_more;

@@ -252,6 +252,7 @@ WORLD_TEST(each_route_answers_as_described)
         for (EACH(route, routes)) {
             const char *id = text_at(route, "operationId");
             if (strcmp(id, "events") != 0 &&
+                strncmp(member_name(world, routes), "/pairs/", 7) != 0 &&
                 strncmp(member_name(world, routes), "/settings/", 10) != 0)
                 assert_contains(tour.visited, world_text(world, " %s ", id));
             assert_parameters(world, member_name(world, routes), route);
@@ -285,6 +286,9 @@ WORLD_TEST(documents_of_a_pool_with_an_auxiliary_chain_are_as_described)
 
     const char *own = rig_address(tour.scene.rig), *aux = rig_aux_address(tour.scene.rig);
     visit(&tour, "get /addresses/{address}/payments?coin=aux", aux, nullptr);
+    const char *pair = world_text(world, "{\"address\":\"%s\",\"aux_address\":\"%s\"}", own, aux);
+    visit(&tour, "post /pairs/remove", nullptr, pair);
+    visit(&tour, "post /pairs/add", nullptr, pair);
     const char *file = shoal_run(tour.scene.node, "payouts --csv");
     assert_contains(file, world_text(world, ",%s,", own));
     assert_contains(file, world_text(world, ",%s,", aux));

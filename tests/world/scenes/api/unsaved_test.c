@@ -64,6 +64,10 @@ static void act_on_miners(struct bench *bench)
     act(bench, "miners/unban", nullptr, STRANGER);
     act(bench, "miners/record", nullptr, "{'device':'rig'}");
     act(bench, "workers/reset-best", nullptr, own);
+    const char *pair = world_text(world, "{'address':'%s','aux_address':'%s'}",
+                                  rig_address(bench->scene.rig), rig_aux_address(bench->scene.rig));
+    act(bench, "pairs/remove", nullptr, pair);
+    act(bench, "pairs/add", nullptr, pair);
     act(bench, "miners/disconnect", world_text(world, "%d", session), nullptr);
     act(bench, "drain", nullptr, nullptr);
     act(bench, "workers/remove", nullptr, own);

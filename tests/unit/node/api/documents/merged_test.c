@@ -328,7 +328,7 @@ UNIT_TEST(followed_book_equals_a_new_one, node_fixture_set_up_merged, node_fixtu
         aux_book_follow(node->books.aux_book, nullptr);
     }
     follow(node->books.aux_book);
-    struct aux_book *anew = aux_book_new(&node->env, node->sharechain, nullptr);
+    struct aux_book *anew = aux_book_new(&node->env, node->sharechain, nullptr, nullptr);
     follow(anew);
     shares = count_shares(anew, &work_anew);
     assert_true(shares > 0);

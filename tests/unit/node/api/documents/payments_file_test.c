@@ -79,8 +79,10 @@ UNIT_TEST(pages_of_an_address_add_up_to_its_file, node_fixture_set_up_merged,
     struct document_call call;
     char address[ADDRESS_SIZE_MAX];
     size_t pages = 1;
-    payments_add_pair(fixture->node.store, &(struct payee){maker_script(1), maker_aux_script(1)});
-    payments_add_pair(fixture->node.store, &(struct payee){maker_script(2), maker_aux_script(1)});
+    pair_book_add_own(ledger_pairs(fixture->node.books.ledger),
+                      &(struct payee){maker_script(1), maker_aux_script(1)});
+    pair_book_add_own(ledger_pairs(fixture->node.books.ledger),
+                      &(struct payee){maker_script(2), maker_aux_script(1)});
     pay(fixture, COIN_OWN, maker_script(1), 1800, 3);
     pay(fixture, COIN_AUX, maker_aux_script(1), 2400, 4);
     ledger_add_gap(fixture->node.books.ledger, COIN_AUX,
@@ -112,12 +114,13 @@ UNIT_TEST(address_that_is_named_between_two_pages_repeats_no_row, node_fixture_s
     struct node_fixture *fixture = *state;
     struct reading reading;
     char address[ADDRESS_SIZE_MAX];
-    payments_add_pair(fixture->node.store, &(struct payee){maker_script(1), maker_aux_script(5)});
+    pair_book_add_own(ledger_pairs(fixture->node.books.ledger),
+                      &(struct payee){maker_script(1), maker_aux_script(5)});
     pay(fixture, COIN_AUX, maker_aux_script(5), 2100, 1);
     begin_address(fixture, &reading, address);
     assert_true(read_page(fixture, &reading));
     for (uint32_t i = 1; i < 5; i++) {
-        payments_add_pair(fixture->node.store,
+        pair_book_add_own(ledger_pairs(fixture->node.books.ledger),
                           &(struct payee){maker_script(1), maker_aux_script(i)});
         pay(fixture, COIN_AUX, maker_aux_script(i), 3, 1);
     }
@@ -194,4 +197,32 @@ UNIT_TEST(wrong_cursor_and_coin_without_an_address_are_explained, node_fixture_s
     ask(&fixture->node, &answer, "{\"command\":\"payment_rows\",\"coin\":\"aux\"}");
     assert_text_has(answer.root, "error", "need \"address\"");
     answer_clear(&answer);
+}
+
+// More payments than one step reads, and more addresses than the notes name.
+UNIT_TEST(note_on_a_stranger_has_its_whole_sum_once, node_fixture_set_up_merged,
+          node_fixture_tear_down)
+{
+    struct node_fixture *fixture = *state;
+    struct pair_book *pairs = ledger_pairs(fixture->node.books.ledger);
+    struct reading reading;
+    char address[ADDRESS_SIZE_MAX];
+    pair_book_add_own(pairs, &(struct payee){maker_script(1), maker_aux_script(1)});
+    pay(fixture, COIN_AUX, maker_aux_script(1), 1200, 1);
+    pay(fixture, COIN_AUX, maker_aux_script(2), 5000, 1);
+    pair_book_add_foreign(pairs, &(struct payee){maker_script(1), maker_aux_script(2)});
+    for (size_t round = 0; round < 2; round++) {
+        begin_address(fixture, &reading, address);
+        while (read_page(fixture, &reading))
+            continue;
+        assert_int_equal(reading.file.rows_count, 1200);
+        assert_int_equal(count_notes(&reading.file, address), round == 0 ? 1 : 100);
+        assert_int_equal(count_notes(&reading.file, " 100 "), round);
+        assert_true(round > 0 || count_notes(&reading.file, " 5000 ") == 1);
+        payment_csv_clear(&reading.file);
+        for (uint32_t i = 3; i < 150 && round == 0; i++) {
+            pay(fixture, COIN_AUX, maker_aux_script(i), 1, 1);
+            pair_book_add_foreign(pairs, &(struct payee){maker_script(1), maker_aux_script(i)});
+        }
+    }
 }

@@ -101,13 +101,15 @@ UNIT_TEST(note_warns_of_an_auxiliary_address_from_before_the_upgrade, node_fixtu
     struct coinbase_output former = {1000, maker_aux_script(7)};
     const struct ledger_block block = {
         .coin = COIN_AUX, .height = 5, .outputs = &former, .outputs_count = 1};
-    payments_add_pair(store, &(struct payee){maker_script(1), maker_aux_script(1)});
+    pair_book_add_own(ledger_pairs(fixture->node.books.ledger),
+                      &(struct payee){maker_script(1), maker_aux_script(1)});
     payments_set(store, &block, true);
     assert_int_equal(count_notes(fixture, "2020"), 0);
     node_fixture_reopen_ledger(fixture);
     assert_int_equal(count_notes(fixture, "2020"), 1);
     assert_int_equal(count_notes(fixture, "2099"), 0);
-    payments_add_pair(store, &(struct payee){maker_script(2), former.script});
+    pair_book_add_own(ledger_pairs(fixture->node.books.ledger),
+                      &(struct payee){maker_script(2), former.script});
     ledger_set_tip(fixture->node.books.ledger, COIN_AUX, &(struct chain_query_tip){.id = {{1}}});
     ledger_questions(fixture->node.books.ledger, COIN_AUX, &(struct chain_query_question){}, 1);
     node_fixture_read_shares(fixture);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
+#include "node/books/payments/pair_book.h"
 #include "node/coin/block_template.h"
 #include "sharechain/state.h"
 #include "tests/support/unit.h"
@@ -54,7 +55,7 @@ static int set_up(void **state)
     struct test *test = *state = calloc(1, sizeof(*test));
     port_pool_aux(&test->pool);
     port_node_open(&test->node, &test->pool, 1);
-    test->book = aux_book_new(&test->node.env, test->node.chain, test->node.store);
+    test->book = aux_book_new(&test->node.env, test->node.chain, nullptr, nullptr);
     test->want = MAKER_LINK;
     test->aux_bits = 0x207fffff;
     test->clock_s = test->pool.genesis_time + 100;
@@ -146,6 +147,36 @@ UNIT_TEST(book_is_current_only_after_all_links_also_with_a_late_read, set_up, te
     assert_true(aux_book_is_current(test->book) && count(test->book) == 1006);
 }
 
+static void add_foreign(void *pairs, const struct payee *pair)
+{
+    pair_book_add_foreign(pairs, pair);
+}
+
+// The next block may pay it. Until the window is read, that is not known of any pair.
+UNIT_TEST(pair_of_the_window_outlasts_a_flood_of_newer_ones, set_up, tear_down)
+{
+    struct test *test = *state;
+    struct pair_book *pairs = pair_book_new(&test->node.env, test->node.store);
+    const struct payee gone = {maker_script(0), maker_aux_script(2)};
+    const struct payee credited = {maker_script(0), maker_aux_script(1)};
+    aux_book_free(test->book);
+    test->book = aux_book_new(&test->node.env, test->node.chain, add_foreign, pairs);
+    pair_book_add_foreign(pairs, &gone);
+    mine(test, 2, 1, 1);
+    follow(test, 0);
+    mine(test, 1, 1, 1);
+    for (uint32_t i = 0; i < PAIRS_WAITING_MAX; i++)
+        pair_book_add_foreign(pairs, &(struct payee){maker_script(9), maker_aux_script(i)});
+    for (size_t is_current = 0; is_current < 2; is_current++) {
+        while (pair_book_follow(pairs, test->book))
+            continue;
+        assert_int_equal(pair_book_find(pairs, &gone), is_current ? FOUND_NO : FOUND_YES);
+        assert_int_equal(pair_book_find(pairs, &credited), FOUND_YES);
+        follow(test, 0);
+    }
+    pair_book_free(pairs);
+}
+
 UNIT_TEST(paid_part_is_that_of_the_work_with_an_auxiliary_address, set_up, tear_down)
 {
     struct test *test = *state;
@@ -179,7 +210,7 @@ UNIT_TEST(bits_are_those_of_most_links_with_auxiliary_work, set_up, tear_down)
         mine(test, 1, 1, 1);
     }
     follow(test, 0);
-    struct aux_book *empty = aux_book_new(&test->node.env, test->node.chain, test->node.store);
+    struct aux_book *empty = aux_book_new(&test->node.env, test->node.chain, nullptr, nullptr);
     // The first call leaves its bits on the stack, where the second must not find them.
     assert_true(aux_book_bits(test->book) == 0x1a010000 && aux_book_bits(empty) == 0);
     aux_book_free(empty);
@@ -290,7 +321,7 @@ UNIT_TEST(book_of_a_pool_with_one_coin_is_empty, set_up, tear_down)
     port_pool(&pool);
     port_node_open(&node, &pool, 2);
     port_node_grow(&node, &(struct port_growth){1, .seconds = 30, .scripts = 1}, &test->clock_s);
-    struct aux_book *book = aux_book_new(&node.env, node.chain, node.store);
+    struct aux_book *book = aux_book_new(&node.env, node.chain, nullptr, nullptr);
     aux_book_follow(book, nullptr);
     assert_int_equal(count(book), 0);
     aux_book_free(book);

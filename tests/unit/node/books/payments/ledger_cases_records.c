@@ -239,14 +239,14 @@ UNIT_TEST(pair_is_saved_once_and_ends_the_mark_of_missing_pairs, set_up, tear_do
     reopen(test); // without a scan in the store, as after an earlier release
     answer_at(test, 1);
     assert_int_equal(payments_read_unpaired(store, &until_s), FOUND_YES);
-    ledger_add_pair(test->ledger, &(struct payee){.payout = pair.payout});
+    pair_book_add_own(ledger_pairs(test->ledger), &(struct payee){.payout = pair.payout});
     hanging_store_hang(&hanging, store);
     ledger_follow(test->ledger);
     hanging_store_respond(&hanging, store);
     assert_int_equal(hanging.reads, 0);
-    ledger_add_pair(test->ledger, &pair);
+    pair_book_add_own(ledger_pairs(test->ledger), &pair);
     uint64_t written = store_durable(store);
-    ledger_add_pair(test->ledger, &pair);
+    pair_book_add_own(ledger_pairs(test->ledger), &pair);
     assert_int_equal(store_durable(store), written);
     answer_at(test, 1);
     assert_int_equal(payments_read_unpaired(store, &until_s), FOUND_YES); // a block is unread

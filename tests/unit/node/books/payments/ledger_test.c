@@ -391,13 +391,3 @@ UNIT_TEST(record_of_a_loss_is_removed_only_once, set_up, tear_down)
     ledger_unstore_loss(test->ledger, block);
     assert_int_equal(next_sequence(test), before + 2);
 }
-
-UNIT_TEST(only_a_miner_with_an_auxiliary_address_restarts_the_check_of_pairs, set_up, tear_down)
-{
-    struct test *test = *state;
-    test->ledger->are_pairs_checked = true;
-    ledger_add_pair(test->ledger, &(struct payee){maker_script(1), {.size = 0}});
-    assert_true(test->ledger->are_pairs_checked);
-    ledger_add_pair(test->ledger, &(struct payee){maker_script(1), maker_aux_script(1)});
-    assert_false(test->ledger->are_pairs_checked);
-}

@@ -1,4 +1,4 @@
-// The records of payments and of pairs of addresses, with damage and late reads.
+// The records of payments, with damage and late reads.
 #include "node/books/payments/payments.h"
 #include <stdlib.h>
 #include <string.h>
@@ -158,38 +158,6 @@ UNIT_TEST(damaged_key_ends_the_list_of_payees, set_up, tear_down)
         assert_int_equal(page.count, 1);
         store_close(store);
     }
-}
-
-UNIT_TEST(miner_without_an_auxiliary_address_has_no_pair, set_up, tear_down)
-{
-    payments_add_pair(*state, &(struct payee){.payout = maker_script(1)});
-    payments_add_pair(nullptr, &(struct payee){maker_script(1), maker_aux_script(1)});
-    assert_int_equal(record_any(*state, RECORD_PAIR, RECORD_NO_KEY), FOUND_NO);
-}
-
-UNIT_TEST(mark_of_missing_pairs_goes_only_when_each_payee_has_one, set_up, tear_down)
-{
-    struct store *store = *state;
-    struct hanging_store hanging;
-    struct script paired = {.size = 0};
-    int64_t until_s;
-    set(store, 2, 77, true);
-    payments_add_pair(store, &(struct payee){maker_script(1), maker_aux_script(0)});
-    assert_int_equal(payments_check_pair(store, &paired), FOUND_NO);
-    payments_mark_unpaired(store, 500);
-    for (unsigned before = 0; before < 3; before++) {
-        late_read_after(&hanging, store, before);
-        assert_int_equal(payments_check_pair(store, &paired), FOUND_LATER);
-        hanging_store_respond(&hanging, store);
-    }
-    assert_int_equal(payments_check_pair(store, &paired), FOUND_YES);
-    for (int i = 0; i < 2; i++)
-        assert_int_equal(payments_check_pair(store, &paired), FOUND_NO);
-    assert_true(payments_read_unpaired(store, &until_s) == FOUND_YES && until_s == 500);
-    payments_add_pair(store, &(struct payee){maker_script(1), maker_aux_script(1)});
-    assert_int_equal(payments_check_pair(store, &paired), FOUND_YES);
-    assert_int_equal(payments_check_pair(store, &paired), FOUND_NO);
-    assert_true(payments_read_unpaired(store, &until_s) == FOUND_NO && until_s == 0);
 }
 
 UNIT_TEST(only_the_key_of_output_0_is_the_first_of_its_block)

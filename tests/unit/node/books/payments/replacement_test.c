@@ -116,8 +116,8 @@ UNIT_TEST(auxiliary_addresses_are_those_of_the_new_chain)
     assert_true(sharechain_prune(large.chain, SIZE_MAX) > 0); // no common link remains
     port_node_give_headers(&small, &large);
     grow(&small, 5, 0, &clock_s);
-    struct aux_book *theirs = aux_book_new(&large.env, large.chain, nullptr);
-    struct aux_book *ours = aux_book_new(&small.env, small.chain, nullptr);
+    struct aux_book *theirs = aux_book_new(&large.env, large.chain, nullptr, nullptr);
+    struct aux_book *ours = aux_book_new(&small.env, small.chain, nullptr, nullptr);
     uint64_t expected = follow_aux(theirs, &steps);
     assert_int_equal(follow_aux(ours, &steps), 5);
     aux_book_follow(

@@ -178,7 +178,7 @@ UNIT_TEST(auxiliary_block_pays_the_miner_alone, set_up, node_fixture_tear_down)
     assert_true(block.is_solo);
     assert_int_equal(block.value_sats, AUX_VALUE);
     assert_true(script_equal(&block.outputs[0].script, &ana.aux));
-    assert_int_equal(record_any(node->store, RECORD_PAIR, RECORD_NO_KEY), FOUND_YES);
+    assert_int_equal(pair_book_find(ledger_pairs(node->books.ledger), &ana), FOUND_YES);
 
     struct buffer kept = buffer_init(100000);
     raw_each(node->store, STORE_BLOCKS, nullptr, 0, read_kept, &kept);
