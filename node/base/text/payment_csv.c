@@ -9,6 +9,7 @@
 #include "node/base/text/calendar.h"
 
 #define SATS_PER_COIN 1e8
+#define ODD_NAMED_MAX 20 // prices of one coin
 
 static const struct column first_columns[] = {
     COLUMN("time", payment_csv_row, time_s, TIME, "Time in the header of the block.",
@@ -309,6 +310,7 @@ static void note_unused_lines(struct payment_csv *file, enum coin coin)
 {
     static const char *const causes[PRICES_UNUSED_COUNT] = {
         [PRICES_EMPTY] = "a date has no price",
+        [PRICES_ZERO] = "a price of 0 counts as missing",
         [PRICES_REPLACED] = "a later price has the same date",
         [PRICES_TEXT] = "text is not a date with a price",
     };
@@ -322,6 +324,23 @@ static void note_unused_lines(struct payment_csv *file, enum coin coin)
                              file->labels[coin], causes[i], file->prices[coin].unused[i].first_line,
                              count > 1 ? more : "");
     }
+}
+
+static void note_odd_prices(struct payment_csv *file, enum coin coin)
+{
+    const struct prices *prices = &file->prices[coin];
+    size_t count = 0;
+    for (size_t i = 0; i < prices->count; i++) {
+        const struct price *price = &prices->items[i];
+        if (price->is_odd && count++ < ODD_NAMED_MAX)
+            payment_csv_add_note(file,
+                                 "Check the price %s of %s in line %zu: it differs from the prices "
+                                 "beside it by a factor of ten or more.",
+                                 price->text, file->labels[coin], price->line);
+    }
+    if (count > ODD_NAMED_MAX)
+        payment_csv_add_note(file, "More prices of %s differ as much (%zu): check the whole table.",
+                             file->labels[coin], count - ODD_NAMED_MAX);
 }
 
 static const struct schema *schema_of(const struct payment_csv *file)
@@ -364,6 +383,7 @@ void payment_csv_write(struct payment_csv *file, struct buffer *out)
             note_values(file, coin);
         note_old_prices(file, coin);
         note_unused_lines(file, coin);
+        note_odd_prices(file, coin);
     }
     for (size_t i = 0; i < file->notes_count; i++)
         csv_add_note(&file->csv, file->notes[i].text);

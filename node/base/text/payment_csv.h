@@ -75,7 +75,7 @@ void payment_csv_add_note(struct payment_csv *file, const char *format, ...)
 // Writes the added payments, the oldest first, and frees them. The first call begins with the
 // header. The payments of one block must be in one call.
 void payment_csv_write_rows(struct payment_csv *file, struct buffer *out);
-// Writes the remaining payments, and then the notes. Adds notes about old prices and about
+// Writes the remaining payments, and then the notes. Adds notes about old and odd prices and about
 // lines without a price. Plain files and files for tax programs contain no notes, so the caller
 // must show them. Call it once.
 void payment_csv_write(struct payment_csv *file, struct buffer *out);

@@ -1,4 +1,5 @@
 #include "node/base/text/prices.h"
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,7 +13,8 @@
 #define BETWEEN    BLANKS ","
 #define DAY_S      86400
 #define SHOWN_MAX  40   // bytes of a value in a message
-#define FACTOR_MAX 10   // largest ratio of a price to the neighbour that disambiguates it
+#define FACTOR_MAX 10   // largest plausible ratio of a price to its neighbour
+#define WITNESSES  2    // prices on each side of a jump that tell which of its two is the odd one
 #define TEXTS_MAX  1000 // titles, headings and remarks; a file with more is no table of prices
 
 static const char not_a_price[] = "is not a price: write it as 61000.00";
@@ -32,12 +34,14 @@ static const char unknown_heading[] =
     "\"date\"";
 static const char only_text[] = "is not a date with a price, like too many lines before it: use a "
                                 "CSV file of dates and prices";
+static const char only_zeros[] =
+    "ends a table without any price, because 0 counts as missing: give a price above 0";
 static const char two_prices[] = "has several columns of prices: keep only one";
 
 struct row {
     struct price price;
     int64_t midnight_s; // start of the row's day; since_s if the column is timeOpen
-    size_t line, number;
+    size_t number;
     struct text_span typed; // the price; size 0 unless it is ambiguous
 };
 
@@ -53,6 +57,7 @@ struct reading {
     bool awaits_price; // of `date`, which stood alone in its line
     size_t line;
     bool has_lines; // more than one
+    bool is_table;  // its prices have dates
     struct error error;
     struct error doubt; // about the first ambiguous date
 };
@@ -97,7 +102,7 @@ static bool add_row(struct reading *reading, struct text_span typed)
     const struct typed_date *date = &reading->date;
     struct row row = {.midnight_s = date->first_day * DAY_S - date->offset_s,
                       .price.end_s = date->end_day * DAY_S - date->offset_s,
-                      .line = reading->line,
+                      .price.line = reading->line,
                       .number = reading->count};
     row.price.since_s = row.midnight_s + date->time_s;
     if (reading->heading.is_time_open) {
@@ -111,6 +116,11 @@ static bool add_row(struct reading *reading, struct text_span typed)
     enum typed_number result = typed_price_read(typed, row.price.text);
     if (result == TYPED_NUMBER_INVALID)
         return fail(reading, typed, not_a_price);
+    // Some tables have 0 where they lack data.
+    if (reading->is_table && strtod(row.price.text, nullptr) == 0) {
+        count_unused(reading, PRICES_ZERO, reading->line);
+        return true;
+    }
     if (typed_number_is_unclear(result))
         row.typed = typed;
     reading->prices.is_utc |= date->has_zone;
@@ -340,7 +350,7 @@ static bool settle_all(struct reading *reading)
     for (size_t i = reading->count; i > 1; i--)
         settle(&rows[i - 2], &rows[i - 1]);
     for (size_t i = 0; i < reading->count; i++) {
-        reading->line = rows[i].line;
+        reading->line = rows[i].price.line;
         if (rows[i].typed.size == 0)
             continue;
         struct error wrong;
@@ -359,7 +369,7 @@ static void make_items(struct reading *reading)
         const struct row *row = &reading->rows[i], *next = row + 1;
         if (i + 1 < reading->count && next->price.since_s == row->price.since_s) {
             if (strcmp(next->price.text, row->price.text) != 0)
-                count_unused(reading, PRICES_REPLACED, row->line);
+                count_unused(reading, PRICES_REPLACED, row->price.line);
             continue;
         }
         struct price *price = &prices->items[prices->count++];
@@ -370,12 +380,39 @@ static void make_items(struct reading *reading)
     }
 }
 
+// The margin makes exactly ten times a jump, however the two numbers are rounded.
+static bool is_jump(const struct price *a, const struct price *b)
+{
+    const double left = strtod(a->text, nullptr), right = strtod(b->text, nullptr);
+    return fmax(left, right) > fmin(left, right) * (FACTOR_MAX - 1e-9);
+}
+
+// Of the two prices of each jump, marks the one that fewer prices around them resemble. So the
+// sound neighbours of a wrong price stay unmarked, also at the ends of the table.
+static void mark_jumps(struct prices *prices)
+{
+    struct price *items = prices->items;
+    for (size_t i = 1; i < prices->count; i++) {
+        size_t against_earlier = 0, against_later = 0;
+        if (!is_jump(&items[i - 1], &items[i]))
+            continue;
+        for (size_t n = i > WITNESSES ? i - 1 - WITNESSES : 0;
+             n <= i + WITNESSES && n < prices->count; n++) {
+            against_earlier += is_jump(&items[n], &items[i - 1]);
+            against_later += is_jump(&items[n], &items[i]);
+        }
+        if (!items[i - 1].is_odd)
+            items[against_earlier > against_later ? i - 1 : i].is_odd = true;
+    }
+}
+
 // lines: each ends with a zero.
 static bool read_table(struct reading *reading, struct text_span lines)
 {
     const char *line = lines.at;
     struct text_span last = text_span_of("");
     size_t last_line = 1;
+    reading->is_table = true;
     for (; line < lines.at + lines.size; line += strlen(line) + 1) {
         reading->line++;
         if (!read_line_or_blame_heading(reading, line))
@@ -386,6 +423,8 @@ static bool read_table(struct reading *reading, struct text_span lines)
         }
     }
     reading->line = last_line;
+    if (reading->count == 0 && reading->prices.unused[PRICES_ZERO].count > 0)
+        return fail(reading, last, only_zeros);
     if (reading->count == 0 || reading->awaits_price)
         return fail(reading, last,
                     "is not a price, or a date with a price: write 2026-12-31 90.50");
@@ -477,6 +516,7 @@ bool prices_read(struct prices *prices, const char *text, struct error *error)
     if (!error_is_set(&reading->error))
         make_items(reading);
     *prices = reading->prices;
+    mark_jumps(prices);
     *error = reading->error;
     free(readings[0].rows);
     free(readings[1].rows);

@@ -12,11 +12,14 @@ struct price {
     int64_t since_s;              // it applies from then until the next price
     int64_t end_s;                // end of its day, month or year
     char text[TYPED_NUMBER_SIZE]; // with a decimal point
+    bool is_odd; // at least ten times its neighbour, or at most a tenth; it still applies
+    size_t line;
 };
 
 // Why a line of a table gives no price.
 enum prices_unused {
     PRICES_EMPTY,    // its price is empty or "null"
+    PRICES_ZERO,     // its price is 0
     PRICES_REPLACED, // a later line has another price for the same date
     PRICES_TEXT,     // it is a remark
     PRICES_UNUSED_COUNT

@@ -236,7 +236,7 @@ static void assert_import(const char *format, const char *wanted, const char *co
     memcpy(rows[2].address, "bc1q12345678", sizeof("bc1q12345678"));
     zone_init_fixed(&zone, 3600);
     payment_csv_set_format(&file, format);
-    assert_true(prices_read(&file.prices[COIN_OWN], "2026 1 2027 1000", &error));
+    assert_true(prices_read(&file.prices[COIN_OWN], "2026 500 2027 1000", &error));
     file.prices[COIN_OWN].currency = "EUR";
     payment_csv_add_note(&file, "A gap.");
     for (size_t i = 0; i < 3; i++) {
@@ -276,4 +276,33 @@ UNIT_TEST(cointracking_gets_an_id_for_each_payment_and_local_times)
         "Mining,0.06300000,BTC,,,,,shoal,,Block 2 to bc1q,2027-01-01 00:30:00,," ZEROS
         "ef-bc1q,63.00,\n",
         (const char *[]){"A gap.", "no transaction id (1)", "account is EUR"});
+}
+
+UNIT_TEST(zero_and_odd_price_get_a_note_with_their_line_in_each_format)
+{
+    static const char *const formats[] = {"comma", "plain", "koinly", "cointracking"};
+    for (size_t i = 0; i < sizeof(formats) / sizeof(formats[0]); i++) {
+        struct payment_csv file = {.labels = {"BTC"}};
+        struct payment_csv_row mature = row;
+        struct buffer out = buffer_init(4000);
+        struct error error;
+        unsigned lines = 0;
+        mature.is_mature = true;
+        payment_csv_set_format(&file, formats[i]);
+        assert_true(prices_read(&file.prices[COIN_OWN],
+                                "2026-12-28 1000\n2026-12-29 10\n2026-12-30 1000\n2026-12-31 0",
+                                &error));
+        file.prices[COIN_OWN].currency = "EUR";
+        payment_csv_add(&file, &mature);
+        payment_csv_write(&file, &out);
+        write_u8(&out, 0);
+        assert_non_null(strstr((const char *)out.data, ",63.00"));
+        for (size_t n = 0; n < file.notes_count; n++) {
+            const char *line = strstr(file.notes[n].text, "line ");
+            lines |= line == nullptr ? 0 : 1u << (line[5] - '0');
+        }
+        assert_int_equal(lines, 1u << 2 | 1u << 4);
+        buffer_clear(&out);
+        payment_csv_clear(&file);
+    }
 }

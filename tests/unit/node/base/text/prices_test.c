@@ -163,8 +163,10 @@ UNIT_TEST(each_line_without_a_price_is_counted)
 {
     struct prices prices = read_valid("Litecoin\nDate,Close,Volume\n2026-12-24,null,null\n"
                                       "2026-12-25,80,1\n2026-12-25,81,1\n2026-12-25,81,1\n"
-                                      "Date,Volume,Close\n2026-12-26,1,82\nSource: my exchange\n");
-    static const size_t lines[] = {[PRICES_EMPTY] = 3, [PRICES_REPLACED] = 4, [PRICES_TEXT] = 9};
+                                      "Date,Volume,Close\n2026-12-26,1,82\nSource: my exchange\n"
+                                      "2026-12-27,1,0\n");
+    static const size_t lines[] = {
+        [PRICES_EMPTY] = 3, [PRICES_ZERO] = 10, [PRICES_REPLACED] = 4, [PRICES_TEXT] = 9};
     for (size_t i = 0; i < PRICES_UNUSED_COUNT; i++) {
         assert_int_equal(prices.unused[i].count, 1);
         assert_int_equal(prices.unused[i].first_line, lines[i]);
@@ -230,4 +232,54 @@ UNIT_TEST(long_text_is_refused_before_its_end)
     assert_non_null(strstr(error.text, "line 1001: \"a,b,c\" is not a date with a price"));
     prices_clear(&prices);
     buffer_clear(&text);
+}
+
+UNIT_TEST(zero_in_a_table_is_a_missing_price)
+{
+    static const char *const tables[] = {
+        "date,price\n2026-01-01,61234.50\n2026-01-02,0\n2026-01-03,61480.25\n",
+        "date;close;volume\n2026-01-01;61234,50;1\n2026-01-02;0,000;0\n2026-01-03;61480,25;1\n",
+        "2026-01-01 61234.50\n2026-01-02 61234.50\n2026-01-02 $0.00\n2026-01-03 61480.25\n"};
+    for (size_t i = 0; i < COUNT(tables); i++) {
+        struct prices prices = read_valid(tables[i]);
+        assert_string_equal(price_of(&prices, "2026-01-02"), "61234.50");
+        assert_int_equal(prices.unused[PRICES_ZERO].count, 1);
+        assert_int_equal(prices.unused[PRICES_ZERO].first_line, 3);
+        prices_clear(&prices);
+    }
+    struct prices prices = read_valid("0");
+    struct error error;
+    assert_string_equal(price_of(&prices, "2026-01-02"), "0");
+    prices_clear(&prices);
+    assert_false(prices_read(&prices, "2026-01-01 0\n2026-01-02 0", &error));
+    prices_clear(&prices);
+}
+
+UNIT_TEST(price_far_from_its_neighbours_is_odd_and_they_are_not)
+{
+    static const struct {
+        const char *prices[7];
+        unsigned odd_lines; // a bit for each, from line 1 on
+    } cases[] = {
+        {{"61000", "6123450", "61300"}, 0b010},
+        {{"61000", "61100", "612"}, 0b100},
+        {{"612", "61000", "61100"}, 0b001},
+        {{"61000", "612"}, 0b10},
+        {{"0.07", "0.7", "0.07", "0.0070", "0.07"}, 0b01010},
+        {{"90", "91", "9200", "9300", "94", "95"}, 0b001100},
+        {{"90", "91", "92", "9300", "9400", "9500"}, 0b001000},
+        {{"1", "9.99", "99", "900", "91"}, 0},
+        {{"61000", "0", "null", "61300"}, 0},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct buffer text = BUFFER_ON_STACK(256);
+        unsigned odd_lines = 0;
+        for (size_t n = 0; cases[i].prices[n] != nullptr; n++)
+            write_format(&text, "2026-01-0%zu %s\n", n + 1, cases[i].prices[n]);
+        struct prices prices = read_valid((const char *)text.data);
+        for (size_t n = 0; n < prices.count; n++)
+            odd_lines |= (unsigned)prices.items[n].is_odd << (prices.items[n].line - 1);
+        assert_int_equal(odd_lines, cases[i].odd_lines);
+        prices_clear(&prices);
+    }
 }
