@@ -83,11 +83,14 @@ static void use_answer(struct peer_borrower *borrower, struct loan *loan,
                        const struct bytes_view *headers, struct now now)
 {
     struct header_fetch *fetch = &loan->fetch;
-    struct hash256 last;
+    struct hash256 last = {};
     bool is_full = headers->size == fetch->requested * CHAIN_HEADER_SIZE;
     bool is_new = add(borrower, loan->peer.number, headers, &last, now);
     *fetch = (struct header_fetch){.again_at = mono_after(now.mono, is_new ? 0 : USELESS_MS)};
     borrower->has_news = true;
+    // Far below the tip the locator is sparse, so a full answer can end before a deep fork begins.
+    if (is_full)
+        fetch->last = last;
     if (!is_new || !is_full) {
         peer_borrower_end_bulk(borrower, loan);
         return;
@@ -95,7 +98,6 @@ static void use_answer(struct peer_borrower *borrower, struct loan *loan,
     // This node lacks many headers. The time to fetch them does not count against the lender.
     loan->usable_at = now.mono;
     loan->current_at = now.mono;
-    fetch->last = last;
     if (borrower->bulk.loan == nullptr)
         borrower->bulk.loan = loan;
 }
