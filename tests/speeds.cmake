@@ -49,7 +49,8 @@ set(LONG_WORLD_TESTS world_activity world_best_share world_borrowing world_built
   world_search_read_again world_search_restored_rate world_search_short_coinbase
   world_search_silent_sync world_search_split_old_tips world_search_two_upgrades
   world_search_unpaired world_split world_still_daemon world_surge world_tcp_join
-  world_tried_devices world_upgrade world_upstream_failure world_waiting world_wrong_clock)
+  world_tried_devices world_upgrade world_upstream_failure world_vouched world_waiting
+  world_wrong_clock)
 
 # These need the most time under the sanitizers. Tests of foreign input do not belong here.
 set(SLOW_TESTS dht_test dht_mend_test dht_network_mend_test dht_gossip_mesh_test dht_sync_test

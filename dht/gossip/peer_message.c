@@ -77,7 +77,7 @@ static const struct {
 // Describes a message type; encoding and decoding use the same table.
 struct shape {
     const char *label;
-    enum peer_message_type answer;           // for a GET_ message, else 0
+    enum peer_message_type answer;           // for a GET_ with a request number, else 0
     enum element elements[ELEMENTS_MAX + 1]; // terminated by ELEMENT_END
     uint32_t max_max;                        // highest value of ELEMENT_MAX; the lowest is 1
     uint32_t ids_min;
@@ -195,6 +195,16 @@ static const struct shape shapes[PEER_TYPES_END] = {
                           .elements = {ELEMENT_BODY},
                           .body_size_max = PEER_HAND_OVER_MAX,
                           .size_max = PEER_HAND_OVER_MAX},
+    [PEER_GET_AUX_IDS] = {.label = "get_aux_ids",
+                          .elements = {ELEMENT_IDS},
+                          .ids_max = PEER_IDS_MAX,
+                          .size_max = PEER_IDS_MAX * HASH_SIZE},
+    [PEER_AUX_IDS] = {.label = "aux_ids",
+                      .elements = {ELEMENT_IDS, ELEMENT_ITEMS},
+                      .ids_max = PEER_IDS_MAX,
+                      .item_size_max = 1,
+                      .items_max = PEER_IDS_MAX,
+                      .size_max = PEER_IDS_MAX * (HASH_SIZE + 1)},
 };
 
 static_assert(CHAIN_SHARE_MAX + PEER_BLOCK_SIZE_MAX + ENVELOPE_SIZE_MAX == TRANSPORT_MESSAGE_MAX,
@@ -353,7 +363,7 @@ void peer_item_write(enum peer_message_type type, const void *data, size_t size,
     write_bytes(out, data, size);
 }
 
-// BODIES must have as many bodies as ids.
+// BODIES and AUX_IDS must have as many items as ids.
 static bool items_are_whole(const struct shape *shape, const struct peer_message *message)
 {
     struct bytes_view item;

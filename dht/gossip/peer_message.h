@@ -1,8 +1,8 @@
 // Messages between peers (docs/protocol/wire.md, Messages). Each one is a frame of its type with a
 // msgpack array. Unknown trailing elements are skipped. Everything else that differs from the list
 // below is malformed, including bytes after the array, signed numbers, empty shares or items, and
-// BODIES whose numbers of bodies and ids differ. Pure functions; decoding returns pointers into the
-// bytes and allocates nothing.
+// BODIES or AUX_IDS whose numbers of items and ids differ. Pure functions; decoding returns
+// pointers into the bytes and allocates nothing.
 //
 //   HELLO       [version, height, bin(32) tip id, bin(32) work little-endian, capabilities, port,
 //                time, switch, oldest, blocks]
@@ -20,6 +20,7 @@
 //   BORROW      [coin, is_wanted]              TEMPLATE [coin, bin template, which may be empty]
 //   HAND_OVER   [request, coin, bin block]     RECEIPT  [request, receipt]
 //   EMPTY_BLOCK [bin block]
+//   GET_AUX_IDS [bin(32 n) ids], 0..PEER_IDS_MAX    AUX_IDS [bin(32 n) ids, bin(n) places]
 //
 // wanted: the header at which the answer should end, on any branch; 32 zeros or left out: the best
 // chain. time: the sender's clock in seconds since 1970; 0: not given. steps: number of
@@ -38,7 +39,7 @@
 #include "node/base/encoding/hash.h"
 
 #define PEER_VERSION          1
-#define PEER_IDS_MAX          64   // ids in HAVE or WANT
+#define PEER_IDS_MAX          64   // ids in HAVE, WANT, GET_AUX_IDS or AUX_IDS
 #define PEER_GET_IDS_MAX      128  // ids in GET_BODIES or GET_SHARES; answers may hold fewer
 #define PEER_LOOSE_IDS_MAX    4096 // ids in LOOSE
 #define PEER_RECORDS_MAX      16
@@ -50,6 +51,7 @@
 #define PEER_HAND_OVER_MAX    (128u << 10) // a found block without its transactions
 #define PEER_CAN_LOAN         1u // capability: supports the messages from BORROW to RECEIPT
 #define PEER_CAN_EMPTY_BLOCK  2u // capability: supports EMPTY_BLOCK
+#define PEER_CAN_AUX_IDS      4u // capability: supports GET_AUX_IDS and AUX_IDS
 
 struct shared_bytes;
 
@@ -80,6 +82,8 @@ enum peer_message_type {
     PEER_HAND_OVER,
     PEER_RECEIPT,
     PEER_EMPTY_BLOCK,
+    PEER_GET_AUX_IDS,
+    PEER_AUX_IDS,
     PEER_TYPES_END
 };
 // Label for logs and metrics, for instance "share".
@@ -115,7 +119,7 @@ struct peer_message {
     uint32_t request;      // of GET_, HAND_OVER and their answers: chosen by the requester
     uint32_t max;          // GET_LINKS, GET_HEADERS: 1..CHAIN_SKELETONS_MAX, CHAIN_HEADERS_MAX
     uint32_t version;      // of HELLO, like the next five
-    uint32_t capabilities; // PEER_CAN_...; always sent, because release 0.8.0 reads them
+    uint32_t capabilities; // PEER_CAN_...
     uint16_t port;         // the sender's listening port; 0: none
     uint32_t time;         // the sender's clock, see above
     uint32_t switch_level; // coin level of the sender's newest change of rules; 0: none
@@ -127,7 +131,7 @@ struct peer_message {
     struct bytes_view share; // of SHARE, LINK, BLOCK, AUX_BLOCK
     uint32_t steps;          // of SHARE, LINK
     struct bytes_view body;  // LINK: the body; AUX_BLOCK: the transactions; else a block
-    struct bytes_view items; // headers, skeletons, bodies, shares or records, well-formed
+    struct bytes_view items; // headers, skeletons, bodies, shares, records or places; well-formed
     uint32_t coin;      // of BORROW, TEMPLATE and HAND_OVER: enum coin, or one of a later version
     uint32_t is_wanted; // of BORROW; 0 ends the loan
     uint32_t receipt;   // of RECEIPT: enum loan_receipt, or one of a later version
@@ -164,7 +168,7 @@ bool peer_share_id(const struct bytes_view *share, struct hash256 *id);
 // Whether LINKS, BODIES or SHARES may have been truncated: another item of the largest size would
 // not have fitted.
 bool peer_answer_is_full(const struct peer_message *answer);
-// The type of the answer to a request; PEER_TYPES_END if it is not a GET_.
+// The type of the answer to a request; PEER_TYPES_END if it has no request number or is no GET_.
 enum peer_message_type peer_message_answer(enum peer_message_type request);
 // Appends one item of a message of this type to a buffer that becomes its `items`.
 void peer_item_write(enum peer_message_type type, const void *data, size_t size,

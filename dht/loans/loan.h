@@ -19,6 +19,7 @@
 
 #define LOAN_TEMPLATE_MAX  PEER_TEMPLATE_MAX  // bytes
 #define LOAN_BLOCK_MAX     PEER_HAND_OVER_MAX // bytes of a found block without its transactions
+#define LOAN_AUX_IDS_MAX   PEER_IDS_MAX       // auxiliary blocks in one question to a lender
 #define LOAN_BORROWERS_MAX 96                 // of one lender, for each coin: all its peers
 #define LOAN_NAMED_MAX     8                  // lenders that the owner names
 #define LOAN_BARRED_MAX    8                  // entries per coin in loan_trust.barred
@@ -117,6 +118,13 @@ enum loan_receipt {
     LOAN_RECEIPT_LATER,       // never sent: see block_handed_over
 };
 
+// Where the lender's daemon has an auxiliary block. The numbers are those of docs/protocol/wire.md.
+enum loan_place {
+    LOAN_PLACE_OPEN, // not mature yet, or unknown
+    LOAN_PLACE_MATURE,
+    LOAN_PLACE_REPLACED,
+};
+
 // A block that a miner of the borrower has found.
 struct loan_block {
     enum coin coin;
@@ -152,6 +160,10 @@ struct loan_borrower_events {
     // With allows_empty_blocks, while there is no lender: the headers on which the usable
     // templates of all peers that may not lend build. Called after each change, and every second.
     void (*tips_seen)(void *context, const struct hash256 *tips, size_t count);
+    // Called at most once per network_ask_aux_ids, with the answer of a lender that is still
+    // trusted. It runs only while input from the network is processed.
+    void (*aux_ids_arrived)(void *context, const struct hash256 *ids, const enum loan_place *places,
+                            size_t count);
 };
 
 // Needed only by a node that calls network_lend.
@@ -165,6 +177,10 @@ struct loan_lender_events {
     // network_send_receipts then repeats the call, until it gives a receipt.
     enum loan_receipt (*block_handed_over)(void *context, enum coin coin,
                                            const struct bytes_view *bytes);
+    // A peer asks about auxiliary blocks. Sets a place for each, or returns false if the node
+    // cannot tell; the peer then gets no answer. Limited like requests for templates.
+    bool (*aux_ids_requested)(void *context, const struct hash256 *ids, enum loan_place *places,
+                              size_t count);
 };
 
 // One coin's loans.

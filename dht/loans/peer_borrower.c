@@ -55,6 +55,7 @@ void peer_borrower_free(struct peer_borrower *borrower)
     for (size_t i = 0; i < borrower->scouts_count; i++)
         free(borrower->scouts[i]);
     peer_borrower_free_offers(borrower);
+    shared_bytes_release(borrower->question);
     free(borrower->peers);
     buffer_clear(&borrower->bulk.held);
     free(borrower);
@@ -521,6 +522,7 @@ void peer_borrower_step(struct peer_borrower *borrower, struct now now)
             step_coin(borrower, &borrower->coins[coin], now);
     }
     peer_borrower_send_polls(borrower);
+    peer_borrower_send_question(borrower);
 }
 
 // A template may still be on its way after the end of its loan, so an unrequested one is no fault.
@@ -545,6 +547,10 @@ void peer_borrower_receive(struct peer_borrower *borrower, uint32_t peer,
 {
     if (message->type == PEER_RECEIPT) {
         peer_borrower_receive_receipt(borrower, peer, message);
+        return;
+    }
+    if (message->type == PEER_AUX_IDS) {
+        peer_borrower_receive_aux_ids(borrower, peer, message, now);
         return;
     }
     bool is_template = message->type == PEER_TEMPLATE;

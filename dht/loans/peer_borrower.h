@@ -19,6 +19,7 @@ struct loan_peer {
     uint32_t number;
     bool is_outbound;
     struct loan_lender lender;
+    bool knows_aux_ids; // it has PEER_CAN_AUX_IDS
 };
 
 struct peer_borrower_config {
@@ -45,19 +46,21 @@ struct peer_borrower *peer_borrower_new(const struct env *env,
 void peer_borrower_free(struct peer_borrower *borrower);
 
 // The functions up to peer_borrower_has_news only record what the next peer_borrower_step does, so
-// handlers may call them. network.h documents the first seven, as network_trust and so on.
+// handlers may call them. network.h documents the first eight, as network_trust and so on.
 void peer_borrower_trust(struct peer_borrower *borrower, const struct loan_trust *trust);
 void peer_borrower_offer(struct peer_borrower *borrower, const struct loan_offer *offer);
 void peer_borrower_withdraw(struct peer_borrower *borrower, const struct hash256 *id);
 void peer_borrower_want(struct peer_borrower *borrower, enum coin coin, bool is_wanted);
 void peer_borrower_hand_over(struct peer_borrower *borrower, const struct loan_block *block);
+void peer_borrower_ask_aux_ids(struct peer_borrower *borrower, const struct hash256 *ids,
+                               size_t count);
 void peer_borrower_leave(struct peer_borrower *borrower, enum coin coin, const struct node_id *id);
 void peer_borrower_poll_headers(struct peer_borrower *borrower);
 void peer_borrower_peer_opened(struct peer_borrower *borrower);
 void peer_borrower_peer_closed(struct peer_borrower *borrower, uint32_t peer);
 bool peer_borrower_has_news(const struct peer_borrower *borrower);
 
-// Accepts TEMPLATE of a known coin, RECEIPT, and HEADERS with PEER_BORROWER_REQUEST.
+// Accepts TEMPLATE of a known coin, RECEIPT, AUX_IDS, and HEADERS with PEER_BORROWER_REQUEST.
 void peer_borrower_receive(struct peer_borrower *borrower, uint32_t peer,
                            const struct peer_message *message, struct now now);
 // Call when peer_borrower_has_news is true, and at the deadline.

@@ -2,7 +2,8 @@
 //
 // Files: choice of lenders (peer_borrower.c), tips of the other peers (peer_borrower_scouts.c),
 // headers for templates (peer_borrower_headers.c), found blocks for a lender
-// (peer_borrower_blocks.c) and for all peers (peer_borrower_offers.c).
+// (peer_borrower_blocks.c) and for all peers (peer_borrower_offers.c), questions about auxiliary
+// blocks (peer_borrower_aux_ids.c).
 #ifndef SHOAL_DHT_LOANS_PEER_BORROWER_STATE_H
 #define SHOAL_DHT_LOANS_PEER_BORROWER_STATE_H
 
@@ -15,7 +16,7 @@
 struct header_fetch {
     size_t requested;          // headers in the open request; 0: there is none
     struct mono_time again_at; // time of the next request
-    struct hash256 last; // last header of the previous answer if it was full and new; else zeros
+    struct hash256 last;       // last header of the previous answer if it was full; else zeros
 };
 
 struct loan {
@@ -34,7 +35,8 @@ struct loan {
     struct token_bucket checks;
     struct header_fetch fetch;
     bool has_answered;
-    size_t size; // of the template; 0: none
+    bool owes_aux_ids; // a GET_AUX_IDS is unanswered
+    size_t size;       // of the template; 0: none
     uint8_t bytes[LOAN_TEMPLATE_MAX];
 };
 
@@ -100,7 +102,8 @@ struct peer_borrower {
     size_t peers_count;
     struct loan *scouts[PEER_BORROWER_PEERS_MAX]; // oldest first
     size_t scouts_count;
-    struct offered_block *offers; // oldest first
+    struct offered_block *offers;  // oldest first
+    struct shared_bytes *question; // a GET_AUX_IDS for the next step, or nullptr
 };
 
 static inline bool has_passed(struct mono_time since, int64_t ms, struct now now)
@@ -168,6 +171,11 @@ void peer_borrower_receive_polled(const struct peer_borrower *borrower, uint32_t
 void peer_borrower_add_held_headers(struct peer_borrower *borrower, struct now now);
 // The loan needs no more headers, or ends.
 void peer_borrower_end_bulk(struct peer_borrower *borrower, const struct loan *loan);
+
+// peer_borrower_aux_ids.c.
+void peer_borrower_send_question(struct peer_borrower *borrower);
+void peer_borrower_receive_aux_ids(const struct peer_borrower *borrower, uint32_t peer,
+                                   const struct peer_message *message, struct now now);
 
 // peer_borrower_blocks.c.
 void peer_borrower_send_blocks(struct peer_borrower *borrower, struct coin_loans *borrowing,

@@ -231,12 +231,37 @@ static void receive_block(struct peer_lender *lender, uint32_t peer, struct toke
     send_receipt(lender, peer, message->request, receipt);
 }
 
+// Only the daemon whose templates are lent confirms blocks.
+static void receive_aux_ids(const struct peer_lender *lender, uint32_t peer,
+                            struct token_bucket *requests, const struct bytes_view *asked,
+                            struct now now)
+{
+    const struct loan_lender_events *node = &lender->config.node;
+    struct hash256 ids[LOAN_AUX_IDS_MAX];
+    enum loan_place places[LOAN_AUX_IDS_MAX];
+    uint8_t bytes[LOAN_AUX_IDS_MAX];
+    const size_t count = peer_ids_count(asked);
+    if (!lender->offers[COIN_AUX].has_template ||
+        !token_bucket_take(requests, &requests_allowed, 1, now.mono))
+        return;
+    for (size_t i = 0; i < count; i++)
+        ids[i] = peer_id_at(asked, i);
+    if (!node->aux_ids_requested(node->context, ids, places, count))
+        return;
+    for (size_t i = 0; i < count; i++)
+        bytes[i] = (uint8_t)places[i];
+    answer(lender, peer,
+           &(struct peer_message){.type = PEER_AUX_IDS, .ids = *asked, .items = {bytes, count}});
+}
+
 void peer_lender_receive(struct peer_lender *lender, uint32_t peer,
                          struct peer_lender_budget *budget, const struct peer_message *message,
                          struct now now)
 {
     if (message->type == PEER_BORROW)
         receive_borrow(lender, peer, &budget->requests, message, now);
+    else if (message->type == PEER_GET_AUX_IDS)
+        receive_aux_ids(lender, peer, &budget->requests, &message->ids, now);
     else
         receive_block(lender, peer, &budget->blocks, message, now);
 }

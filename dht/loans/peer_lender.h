@@ -32,7 +32,7 @@ bool peer_lender_has_news(const struct peer_lender *lender);
 void peer_lender_flush(struct peer_lender *lender, struct now now);
 // Sends the delayed receipts that the node can now provide.
 void peer_lender_send_receipts(struct peer_lender *lender, struct now now);
-// Accepts BORROW and HAND_OVER of a known coin.
+// Accepts GET_AUX_IDS, and BORROW and HAND_OVER of a known coin.
 void peer_lender_receive(struct peer_lender *lender, uint32_t peer,
                          struct peer_lender_budget *budget, const struct peer_message *message,
                          struct now now);

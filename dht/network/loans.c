@@ -23,7 +23,8 @@ static size_t list_peers(void *context, struct loan_peer peers[PEER_BORROWER_PEE
         peers[count++] =
             (struct loan_peer){.number = stream->number,
                                .is_outbound = view.role != PEER_ROLE_NONE || stream->is_punch,
-                               .lender = {view.connection.id, view.connection.endpoint}};
+                               .lender = {view.connection.id, view.connection.endpoint},
+                               .knows_aux_ids = (stream->capabilities & PEER_CAN_AUX_IDS) != 0};
     }
     return count;
 }
@@ -84,7 +85,8 @@ void network_receive_loan(struct stream *stream, const struct peer_message *mess
     struct network *network = stream->network;
     if (message->coin >= COINS_COUNT) // a coin of a later protocol version
         return;
-    if (message->type == PEER_BORROW || message->type == PEER_HAND_OVER)
+    if (message->type == PEER_BORROW || message->type == PEER_HAND_OVER ||
+        message->type == PEER_GET_AUX_IDS)
         peer_lender_receive(network->lender, stream->number, &stream->loan_budget, message, now);
     else
         peer_borrower_receive(network->borrower, stream->number, message, now);
@@ -134,6 +136,12 @@ void network_borrow(struct network *network, enum coin coin, bool is_wanted)
 void network_hand_over(struct network *network, const struct loan_block *block)
 {
     peer_borrower_hand_over(network->borrower, block);
+    network->is_deadline_old = true;
+}
+
+void network_ask_aux_ids(struct network *network, const struct hash256 *ids, size_t count)
+{
+    peer_borrower_ask_aux_ids(network->borrower, ids, count);
     network->is_deadline_old = true;
 }
 

@@ -330,6 +330,7 @@ static void receive_empty_block(struct stream *stream, const struct bytes_view *
 static void receive_hello(struct stream *stream, const struct peer_message *message, struct now now)
 {
     stream->tip = message->tip;
+    stream->capabilities = message->capabilities;
     network_same_chain_receive(stream, now);
     network_receive_clock(stream, message->time, now);
     network_receive_switch(stream, message->switch_level, now);
@@ -392,6 +393,8 @@ static void dispatch(struct stream *stream, const struct peer_message *message,
     case PEER_TEMPLATE:
     case PEER_HAND_OVER:
     case PEER_RECEIPT:
+    case PEER_GET_AUX_IDS:
+    case PEER_AUX_IDS:
         network_receive_loan(stream, message, now);
         return;
     case PEER_EMPTY_BLOCK:

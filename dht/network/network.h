@@ -207,6 +207,9 @@ void network_poll_headers(struct network *network);
 void network_borrow(struct network *network, enum coin coin, bool is_wanted);
 // Sends a found block to the lender of its template, repeatedly until the lender answers.
 void network_hand_over(struct network *network, const struct loan_block *block);
+// Asks the present lender of the auxiliary chain about up to LOAN_AUX_IDS_MAX blocks, if there is
+// one that supports it. The request is not repeated.
+void network_ask_aux_ids(struct network *network, const struct hash256 *ids, size_t count);
 // Leaves and avoids a present or former lender that has failed to deliver a block.
 void network_leave_lender(struct network *network, enum coin coin, const struct node_id *id);
 // The template to lend from now on, of 1 to LOAN_TEMPLATE_MAX bytes. nullptr ends all loans.

@@ -148,7 +148,8 @@ void network_send_hello(struct stream *stream, struct now now)
     const struct network *network = stream->network;
     const struct peer_message hello = {.type = PEER_HELLO,
                                        .version = PEER_VERSION,
-                                       .capabilities = PEER_CAN_LOAN | PEER_CAN_EMPTY_BLOCK,
+                                       .capabilities =
+                                           PEER_CAN_LOAN | PEER_CAN_EMPTY_BLOCK | PEER_CAN_AUX_IDS,
                                        .port = network->config.port,
                                        .time = (uint32_t)wall_seconds(now.wall),
                                        .switch_level = network->config.switch_level,

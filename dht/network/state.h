@@ -132,6 +132,7 @@ struct stream {
     struct token_bucket notices_sent, notices_received; // see twin.c
     uint64_t record_seq; // of the record that the peer sent about itself; 0: none yet
     struct token_bucket blocks[COINS_COUNT];
+    uint32_t capabilities; // of the peer's last HELLO
     struct peer_lender_budget loan_budget;
     struct token_bucket empty_blocks;
     struct throttle throttle; // limits what we send

@@ -100,6 +100,13 @@ static enum loan_receipt on_block_handed_over(void *context, enum coin coin,
     return lender_complete(mining->coins[coin].lender, bytes);
 }
 
+static bool on_aux_ids_requested(void *context, const struct hash256 *ids, enum loan_place *places,
+                                 size_t count)
+{
+    const struct mining *mining = context;
+    return lender_place_aux_ids(mining->books->ledger, ids, places, count);
+}
+
 // Templates go to the sources of their coin, results of blocks to its list, and headers to the
 // work.
 static struct backend_events daemon_events(struct mining *mining, enum coin coin)
@@ -156,13 +163,14 @@ void mining_init(struct mining *mining, struct node_core *core, struct books *bo
         .core = core, .books = books, .stopwatch = {.core = core, .clock = net_clock_ns}};
     struct stopwatch *stopwatch = &mining->stopwatch;
     mining->borrower = make_borrower(mining);
-    const struct swarm_events events = {.context = mining,
-                                        .borrower = borrower_events(mining->borrower),
-                                        .changed = on_swarm_changed,
-                                        .clock_wrong = on_clock_wrong,
-                                        .block_arrived = on_block_arrived,
-                                        .miner_arrived = on_miner_arrived,
-                                        .lender = {mining, on_template_lent, on_block_handed_over}};
+    const struct swarm_events events = {
+        .context = mining,
+        .borrower = borrower_events(mining->borrower),
+        .changed = on_swarm_changed,
+        .clock_wrong = on_clock_wrong,
+        .block_arrived = on_block_arrived,
+        .miner_arrived = on_miner_arrived,
+        .lender = {mining, on_template_lent, on_block_handed_over, on_aux_ids_requested}};
     struct swarm *swarm = swarm_new(core, stopwatch, &events);
     mining->swarm = swarm;
     borrower_connect(mining->borrower, swarm);

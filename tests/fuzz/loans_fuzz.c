@@ -1,6 +1,7 @@
-// Any sequence of peers that come and go, templates, headers, found blocks, receipts and time at a
-// borrower. The invariants: only allowed peers lend, the node gets only usable templates and a
-// consistent series of lenders, each found block ends once, and an idle borrower has no deadline.
+// Any sequence of peers that come and go, templates, headers, found blocks, receipts, questions
+// about auxiliary blocks and time at a borrower. The invariants: only allowed peers lend and are
+// heard, the node gets only usable templates and a consistent series of lenders, each found block
+// ends once, a question has at most one answer, and an idle borrower has no deadline.
 //
 // An operation is two bytes: its kind and the peer, then an argument.
 #include <assert.h>
@@ -13,7 +14,19 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-enum operation { CONNECT, WANT, TEMPLATE, HEADERS, FIND, RECEIPT, ACCUSE, WAIT, OPERATIONS };
+enum operation {
+    CONNECT,
+    WANT,
+    TEMPLATE,
+    HEADERS,
+    FIND,
+    RECEIPT,
+    ACCUSE,
+    ASK,
+    ANSWER,
+    WAIT,
+    OPERATIONS
+};
 
 struct trial {
     struct peer_borrower *borrower;
@@ -21,8 +34,9 @@ struct trial {
     uint32_t numbers[PEERS]; // 0: closed
     uint32_t last_number;
     uint8_t lenders[COINS_COUNT]; // place of the present one, plus 1
-    unsigned found, ended;
-    bool has_header; // the last one of the answer
+    unsigned found, ended, asked, answered;
+    struct node_id sender; // of the last message
+    bool has_header;       // the last one of the answer
     bool is_ready;
     struct loan_trust trust;
 };
@@ -44,7 +58,7 @@ static size_t list_peers(void *context, struct loan_peer peers[PEER_BORROWER_PEE
     for (unsigned i = 0; i < PEERS; i++) {
         if (trial->numbers[i] != 0)
             peers[count++] =
-                (struct loan_peer){trial->numbers[i], is_outbound(i), {.id = id_of(i)}};
+                (struct loan_peer){trial->numbers[i], is_outbound(i), {.id = id_of(i)}, i % 4 != 3};
     }
     return count;
 }
@@ -56,6 +70,8 @@ static bool take(void *context, uint32_t peer, enum transport_lane lane,
     struct peer_message message;
     bool is_decoded = peer_message_decode((uint8_t)type, bytes->data, bytes->size, &message);
     assert(is_decoded && lane == TRANSPORT_LANE_URGENT && peer <= trial->last_number);
+    for (unsigned i = 3; i < PEERS; i += 4)
+        assert(type != PEER_GET_AUX_IDS || peer != trial->numbers[i]);
     return true;
 }
 
@@ -121,6 +137,15 @@ static void on_handed_over(void *context, const struct loan_block *block, enum l
         peer_borrower_leave(trial->borrower, block->coin, &block->lender);
 }
 
+static void on_aux_ids(void *context, const struct hash256 *, const enum loan_place *places,
+                       size_t count)
+{
+    struct trial *trial = context;
+    trial->answered++;
+    assert(trial->answered <= trial->asked && count == 1 && places[0] <= LOAN_PLACE_REPLACED);
+    assert(trial->trust.trusts_all || loan_trust_names(&trial->trust, &trial->sender.hash));
+}
+
 static size_t header_locator(void *, struct hash256 *ids)
 {
     ids[0] = (struct hash256){};
@@ -163,6 +188,7 @@ static void open_or_close(struct trial *trial, unsigned place)
 
 static void receive(struct trial *trial, unsigned place, const struct peer_message *message)
 {
+    trial->sender = id_of(place);
     if (trial->numbers[place] != 0)
         peer_borrower_receive(trial->borrower, trial->numbers[place], message, trial->now);
 }
@@ -224,6 +250,16 @@ static void perform(struct trial *trial, enum operation operation, unsigned plac
     case ACCUSE:
         peer_borrower_leave(trial->borrower, coin, &id);
         return;
+    case ASK:
+        trial->asked++;
+        peer_borrower_ask_aux_ids(trial->borrower, &id.hash, 1);
+        return;
+    case ANSWER:
+        receive(trial, place,
+                &(struct peer_message){.type = PEER_AUX_IDS,
+                                       .ids = {id.hash.bytes, sizeof id.hash.bytes},
+                                       .items = {&argument, 1}});
+        return;
     case WAIT:
     case OPERATIONS:
         pass_time(trial, argument == UINT8_MAX ? LOAN_AVOID_MS : argument * 100);
@@ -253,7 +289,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                                         .is_ready = is_ready};
     const struct peer_borrower_config config = {
         .chain = &chain,
-        .node = {&trial, check, on_template, on_left, on_handed_over, on_tips},
+        .node = {&trial, check, on_template, on_left, on_handed_over, on_tips, on_aux_ids},
         .context = &trial,
         .send = take,
         .fault = ignore_fault,

@@ -146,10 +146,10 @@ static size_t index_of(const struct toy_party *party, const struct loan_lender *
 {
     const struct network_toynet *toynet = party->node->toynet;
     size_t index = 0;
-    while (!hash_equal(&toynet->nodes[index].identity.id.hash, &lender->id.hash)) {
+    while (index < toynet->nodes_count &&
+           !hash_equal(&toynet->nodes[index].identity.id.hash, &lender->id.hash))
         index++;
-        assert(index < toynet->nodes_count);
-    }
+    assert(index < NET_NODES_MAX); // the first unused index stands for a scripted peer
     return index;
 }
 
@@ -204,6 +204,22 @@ static enum loan_receipt on_block(void *context, enum coin, const struct bytes_v
     return party->receipt;
 }
 
+static void on_aux_answer(void *context, const struct hash256 *, const enum loan_place *places,
+                          size_t count)
+{
+    struct toy_party *party = context;
+    party->aux_answers++;
+    memcpy(party->places, places, count * sizeof *places);
+}
+
+static bool on_aux_question(void *, const struct hash256 *ids, enum loan_place *places,
+                            size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        places[i] = ids[i].bytes[0];
+    return true;
+}
+
 struct toy_party *toy_party_add(struct network_toynet *toynet)
 {
     struct net_node *node = net_add(toynet);
@@ -218,9 +234,9 @@ struct toy_party *toy_party_add(struct network_toynet *toynet)
     table->add_headers = add_headers;
     table->hash_ahead = hash_ahead;
     table->is_ready = is_ready;
-    node->config.borrower =
-        (struct loan_borrower_events){party, check, on_template, on_left, on_handed_over, on_tips};
-    node->config.lender = (struct loan_lender_events){party, on_lent, on_block};
+    node->config.borrower = (struct loan_borrower_events){
+        party, check, on_template, on_left, on_handed_over, on_tips, on_aux_answer};
+    node->config.lender = (struct loan_lender_events){party, on_lent, on_block, on_aux_question};
     return party;
 }
 

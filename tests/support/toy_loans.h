@@ -37,7 +37,9 @@ struct toy_party {
     unsigned hashed_ahead, header_answers;
     struct toy_borrowed borrowed[COINS_COUNT];
     size_t tips; // in the last report of the scouts
-    // As a lender
+    unsigned aux_answers;
+    enum loan_place places[LOAN_AUX_IDS_MAX]; // of the last of them
+    // As a lender. The first byte of an auxiliary block's id is its place.
     enum loan_receipt receipt; // its answer to each block
     unsigned lent, blocks;
     size_t block_size; // size of the last block

@@ -124,11 +124,12 @@ def optional_record(value: Any) -> Record | None:
 
 ELEMENTS: dict[str, Decoder] = {
     "asker": blob(6, 18),
+    "aux_ids": repeated(32, 0, 64),
     "block": blob(),
     "blocks": uint(),
     "bodies": sequence(4),
     "body": blob(),
-    "capabilities": uint(0, 3),
+    "capabilities": uint(0, 7),
     "coin": uint(0, 1),
     "flags": uint(0, 15),
     "from": blob(32),
@@ -145,6 +146,7 @@ ELEMENTS: dict[str, Decoder] = {
     "nodes4": repeated(46, 0, 16),
     "nodes6": repeated(58, 0, 16),
     "oldest": uint(),
+    "places": repeated(1, 0, 64),
     "port": uint(0, 65535),
     "reason": uint(0, 5),
     "receipt": uint(0, 3),
@@ -194,6 +196,8 @@ MESSAGES = {
     39: "HAND_OVER request coin block",
     40: "RECEIPT request receipt",
     41: "EMPTY_BLOCK block",
+    42: "GET_AUX_IDS aux_ids",
+    43: "AUX_IDS aux_ids places",
 }
 DATAGRAMS = {
     1: "request method flags key port value",

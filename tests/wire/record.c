@@ -1,7 +1,7 @@
 // build/tests/record: a conversation of six nodes, as docs/protocol/wire.md describes it, for
 // tests/wire/run. They find each other by datagrams, and one by a knock over TCP. Four join late
 // and fetch the chain, one of them by a knock, a block is found, one borrows a template and hands
-// over a block, one stops.
+// over a block and asks about auxiliary ones, one stops.
 // Everything is seeded, so that the same bytes come each time.
 //
 // A line for each fact, words separated by blanks, bytes in hex:
@@ -111,6 +111,19 @@ static void borrow(struct network_toynet *toynet, size_t index)
         abort();
 }
 
+static void ask_about_aux_blocks(struct network_toynet *toynet, size_t index)
+{
+    struct toy_party *borrower = toy_party(toynet, index);
+    const struct hash256 ids[] = {{{LOAN_PLACE_MATURE}}, {{LOAN_PLACE_REPLACED}}};
+    toy_lend(toy_party(toynet, 0), COIN_AUX, (struct toy_template){.height = 1});
+    network_borrow(borrower->node->network, COIN_AUX, true);
+    net_run(toynet, 2000);
+    network_ask_aux_ids(borrower->node->network, ids, 2);
+    net_run(toynet, 2000);
+    if (borrower->aux_answers != 1)
+        abort();
+}
+
 static void print_counts(const struct net_node *node)
 {
     struct network_stats stats = network_stats(node->network);
@@ -148,6 +161,7 @@ int main(void)
     find_block(&toynet->nodes[2]);
     net_run(toynet, 10000);
     borrow(toynet, 3);
+    ask_about_aux_blocks(toynet, 3);
     network_stop(toynet->nodes[1].network, net_now(&toynet->nodes[1]));
     for (size_t i = 0; i < NODES; i++)
         print_counts(&toynet->nodes[i]);

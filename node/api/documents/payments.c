@@ -88,15 +88,20 @@ void document_payments_each_note(const struct document_sources *sources,
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         if (!has_unconfirmed[coin])
             continue;
-        snprintf(note.text, sizeof(note.text),
-                 "Unconfirmed payments of %s are left out of sums and files until a full node of "
-                 "this node has confirmed them.",
-                 document_coin_label(sources, coin));
+        snprintf(
+            note.text, sizeof(note.text),
+            "Unconfirmed payments of %s are left out of sums and files until they are mature, or "
+            "a full node of this node has confirmed them.",
+            document_coin_label(sources, coin));
         seen(context, &note);
     }
     document_left_out_each_note(sources, &payments->left_out, seen, context);
+    if (is_first && document_write_vouched(sources, paid->payees[0].coin, &payments->period, &note))
+        seen(context, &note);
     if (!has_aux_side(payments))
         return;
+    if (is_first && document_write_vouched(sources, paid->other, &payments->period, &note))
+        seen(context, &note);
     const char *coin = document_coin_label(sources, paid->other);
     if (is_first && (paid->count == 1 || paid->has_more)) {
         snprintf(note.text, sizeof(note.text),
@@ -298,7 +303,7 @@ static const struct column payments_columns[] = {
          "A page of the payments, the newest first."),
     COLUMN_NEXT(payments_page, first),
     LIST("unconfirmed", put_unconfirmed, unconfirmed_schema,
-         "Payments to this address and the related ones that no daemon has confirmed: about the "
+         "Payments to this address and the related ones that are not confirmed yet: about the "
          "newest 100 of each coin. No sum or file has them."),
     LIST("orphaned", put_orphaned, unconfirmed_schema,
          "The same for recent blocks that the chain has replaced."),
@@ -399,8 +404,10 @@ const struct document payments_document = {
     .route = {.name = "payments",
               .path = "addresses/{address}/payments",
               .summary = "What blocks have paid to an address, with sums by day, month or year.",
-              .doc = "Of any age. Only blocks that the coin daemon has accepted count; orphaned "
-                     "ones are removed.",
+              .doc =
+                  "Of any age. A block counts once the coin daemon has accepted it, and without a "
+                  "daemon once it is mature by the headers or a trusted lender. Orphaned "
+                  "ones are removed.",
               API_PARAMETERS(payments_parameters),
               .schema = &payments_schema},
     .life_ms = 1000,

@@ -122,6 +122,22 @@ void document_each_gap(const struct document_sources *sources, enum coin coin,
     }
 }
 
+bool document_write_vouched(const struct document_sources *sources, enum coin coin,
+                            const struct document_period *period, struct payment_csv_note *note)
+{
+    int64_t since_s, end_s;
+    document_period_bounds(period, &since_s, &end_s);
+    if (!ledger_has_vouched(sources->books->ledger, coin, since_s, end_s))
+        return false;
+    snprintf(note->text, sizeof(note->text),
+             "Payments of %s rest on the pool's shares and on %s, as far as no full node of this "
+             "node has checked them. Solo blocks found at other nodes are missing for that time.",
+             document_coin_label(sources, coin),
+             document_coins_is_aux(sources, coin) ? "the word of a trusted lender"
+                                                  : "the coin's block headers");
+    return true;
+}
+
 void document_put_gap(void *sink, const struct document_gap *gap)
 {
     SINK_PUT(sink, gap);

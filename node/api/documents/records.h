@@ -70,6 +70,9 @@ typedef void document_gap_seen(void *context, const struct document_gap *gap);
 void document_each_gap(const struct document_sources *sources, enum coin coin,
                        const struct document_period *period, document_gap_seen *seen,
                        void *context);
+// Writes a note on what the payments of vouched blocks rest. False if the period has none.
+bool document_write_vouched(const struct document_sources *sources, enum coin coin,
+                            const struct document_period *period, struct payment_csv_note *note);
 // A document_gap_seen that puts the gap into a sink.
 void document_put_gap(void *sink, const struct document_gap *gap);
 // Writes a note that auxiliary payments up to until_s may be missing (payments_mark_unpaired).

@@ -207,7 +207,9 @@ static void write_blocks(const struct document_sources *sources, enum coin coin,
         // An accepted block that is still pending counts as in the chain if the node has a daemon,
         // which will soon report it there.
         bool is_due = block->state == BLOCK_PENDING && !lacks_daemon;
-        enum block_state state = block_is_disputed(block) ? BLOCK_PENDING : block->state;
+        enum block_state state = block_is_disputed(block)        ? BLOCK_PENDING
+                                 : block->state == BLOCK_VOUCHED ? BLOCK_MATURE
+                                                                 : block->state;
         by_state[is_due ? BLOCK_IN_CHAIN : state] += block_is_taken(block) ? 1 : 0;
     }
     prometheus_begin(text, block_metrics[0][0], block_metrics[0][1], "fate");

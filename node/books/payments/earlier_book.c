@@ -23,6 +23,15 @@ static bool load_miner(void *context, struct bytes_view key, struct bytes_view v
     return true;
 }
 
+// ledger_merge.c has these records. Only the state of a block has a value of one byte.
+static bool see_block(void *context, struct bytes_view key, struct bytes_view value)
+{
+    struct earlier_book *book = context;
+    if (key.size > 0 && key.data[0] < COINS_RECORDED_MAX && value.size == 1)
+        book->has_vouched[key.data[0]] |= value.data[0] == BLOCK_VOUCHED;
+    return true;
+}
+
 bool earlier_book_load(struct earlier_book *book, struct store *store, const struct pool *pool)
 {
     for (uint8_t coin = 0; coin < COINS_RECORDED_MAX; coin++) {
@@ -37,7 +46,9 @@ bool earlier_book_load(struct earlier_book *book, struct store *store, const str
     }
     const struct record_walk miners = {
         .kind = RECORD_MINED_HERE, .visitor = load_miner, .context = book};
-    if (record_each(store, &miners) == FOUND_LATER)
+    const struct record_walk blocks = {
+        .kind = RECORD_EARLIER_BLOCK, .visitor = see_block, .context = book};
+    if (record_each(store, &miners) == FOUND_LATER || record_each(store, &blocks) == FOUND_LATER)
         return false;
     if (book->miners_count > 0)
         qsort(book->miners, book->miners_count, sizeof(*book->miners), payments_compare_scripts);

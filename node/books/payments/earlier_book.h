@@ -11,7 +11,8 @@
 
 struct earlier_book {
     // Indexed by the coin numbers of node/io/pool/coins.h
-    bool has_coin[COINS_RECORDED_MAX]; // the pool pays it, or it has payments or gaps
+    bool has_coin[COINS_RECORDED_MAX];    // the pool pays it, or it has payments or gaps
+    bool has_vouched[COINS_RECORDED_MAX]; // of a coin that the pool does not pay: BLOCK_VOUCHED
     struct gaps gaps[COINS_RECORDED_MAX];
     struct gaps forgotten; // as in forgotten.h, for the stores that are to be imported again
     // The payout scripts that have mined at this node.

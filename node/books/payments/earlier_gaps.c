@@ -141,7 +141,8 @@ static bool read_left(struct pool_merge *merge, enum coin coin, struct gaps_reco
     int64_t last_share_s = miners_merge_last_share_s(merge);
     if (last_share_s > record->as_of_s)
         record->as_of_s = last_share_s;
-    if (ledger_read_gaps(merge->from, coin, record->as_of_s, &record->gaps) == FOUND_LATER)
+    if (ledger_read_gaps(merge->from, coin, pool->genesis_time, record->as_of_s, &record->gaps) ==
+        FOUND_LATER)
         return false;
     if (miners == FOUND_YES && read_until_s < record->as_of_s + window_s)
         gaps_add(&record->gaps,

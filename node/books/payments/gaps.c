@@ -40,6 +40,17 @@ void gaps_remove(struct gaps *gaps, size_t index)
             (gaps->count - index) * sizeof(gaps->items[0]));
 }
 
+bool gaps_equal(const struct gaps *a, const struct gaps *b)
+{
+    for (size_t i = 0; i < a->count && i < b->count; i++) {
+        const struct gap *left = &a->items[i], *right = &b->items[i];
+        if (left->cause != right->cause || left->since_s != right->since_s ||
+            left->until_s != right->until_s)
+            return false;
+    }
+    return a->count == b->count;
+}
+
 // The joined gap keeps the cause of the first one.
 static void join_with_next(struct gaps *gaps, size_t i)
 {

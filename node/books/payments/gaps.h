@@ -43,6 +43,7 @@ const char *gap_cause_text(enum gap_cause cause);
 // Adds the gap, or extends one of the same cause that it overlaps or touches.
 void gaps_add(struct gaps *gaps, const struct gap *gap);
 void gaps_remove(struct gaps *gaps, size_t index);
+bool gaps_equal(const struct gaps *a, const struct gaps *b);
 
 void gaps_fields(struct codec *codec, struct gaps *gaps);
 

@@ -11,9 +11,15 @@
 //   PENDING, ORPHANED -> IN_CHAIN  the daemon names this block; its outputs are saved as payments
 //   PENDING -> IN_CHAIN            also if the store turns out to have its payments already
 //   IN_CHAIN -> MATURE             the daemon names it, and it has the confirmations to be spent
-//   any -> ORPHANED                the daemon names another block; the payments are removed. A
+//   any -> ORPHANED                the daemon names another block, or its chain is shorter but has
+//                                  more work than the block's branch; the payments are removed. A
 //                                  pending find that the daemons have refused stays pending
-//   no change                      the daemon's chain ends below the block, or no answer arrives
+//   no change                      the daemon has not reached the block, or no answer arrives
+//   PENDING, IN_CHAIN -> VOUCHED   without a daemon, the best headers bury it to maturity, or a
+//                                  trusted lender calls it mature; its outputs are saved as
+//                                  payments
+//   VOUCHED -> PENDING             they take that back; the payments are removed
+//   VOUCHED -> any                 a daemon answers, as for a block IN_CHAIN
 //
 // A block IN_CHAIN is *disputed* while the coin may have left its branch (ledger_disputes.c).
 // A block is *final* if it is mature, or *settled*: outside the chain and as deep as a mature one.
@@ -26,8 +32,8 @@
 //
 // Invariants:
 //
-//   - Except while LATE, a block has payments exactly if it is IN_CHAIN or MATURE, is not
-//     disputed, and its outputs are known. Disputes and unread blocks are stated as gaps (gaps.h).
+//   - Except while LATE, a block has payments exactly if it is IN_CHAIN, MATURE or VOUCHED, is
+//     not disputed, and its outputs are known. Disputes and unread blocks are gaps (gaps.h).
 //     LATE payments are not a gap, because they are written as soon as the disk answers.
 //   - Saved payments keep their time and amount.
 //   - A block becomes final only after its payments agree with its state.
@@ -61,13 +67,12 @@
 //   a stuck daemon    It accepts blocks on a tip that the coin has left. They are disputed, and the
 //                     view lists them as unconfirmed or lost. The time since the daemon's last
 //                     block from the coin's network is a gap, until the daemon has caught up.
-//   no daemon         Every new block stays PENDING, so the records of payments, and the files made
-//                     of them, get nothing. The view lists its outputs as *unconfirmed*. Headers
-//                     prove work but not validity, so they change no state: they only show which
-//                     blocks of the pool's own coin to store, and which have lost their race. These
-//                     blocks are not final, so they stay beyond the limit of 2000. Of the auxiliary
-//                     chain, the newest 500 stay in memory. The first daemon decides all of them as
-//                     usual, and its scan goes back to a week before the first of them.
+//   no daemon         A new block stays PENDING, and the view lists its outputs as *unconfirmed*,
+//                     until it is VOUCHED (ledger_vouch.c). Headers prove work but not validity,
+//                     and a lender proves nothing, so neither state is final: stored blocks stay
+//                     beyond the limits above. Of the pending blocks of the auxiliary chain, the
+//                     newest 500 stay in memory. The first daemon decides all of them as usual, and
+//                     its scan goes back to a week before the first of them.
 //   a restart         The store has all finds, the blocks that were seen in the chain, their states
 //                     and payments, the lost blocks, and the scan's position. Other blocks return
 //                     with their shares.
@@ -157,6 +162,31 @@ void ledger_receive(struct ledger *ledger, enum coin coin, const struct ledger_a
 // Begins and ends disputes. Call it at every turn of the event loop. is_cut_off: the daemon seems
 // to get no blocks from the coin's network.
 void ledger_review_disputes(struct ledger *ledger, enum coin coin, bool is_cut_off);
+
+// Without a daemon (ledger_vouch.c)
+
+struct ledger_lookout {
+    bool lacks_daemon;   // none is set, or the node borrows templates
+    bool sees_blocks;    // the pool's new blocks reach the node, and could be vouched for
+    int64_t lent_height; // of the tip that the borrowed template builds on; 0: there is none
+};
+// Vouches for blocks by the headers, and records the time that the node has watched. Call it about
+// once a second. It does nothing while a daemon of the coin works.
+void ledger_vouch(struct ledger *ledger, enum coin coin, const struct ledger_lookout *lookout,
+                  int64_t now_s);
+// True while headers or a lender stand in for a daemon.
+bool ledger_is_vouching(const struct ledger *ledger, enum coin coin);
+// The height of their tip, also after a daemon has taken over; 0 if unknown.
+int64_t ledger_vouched_height(const struct ledger *ledger, enum coin coin);
+// Writes the ids of up to `max` auxiliary blocks to ask a trusted lender about, and returns their
+// number. If there are more, they take turns.
+size_t ledger_lender_questions(struct ledger *ledger, struct hash256 *ids, size_t max);
+// The lender's daemon has this auxiliary block as a mature one, or else has replaced it.
+void ledger_take_lender_word(struct ledger *ledger, const struct hash256 *id, bool is_mature);
+// True if a payment from since_s to before end_s may be of a vouched block. The coin may be that of
+// an earlier pool.
+bool ledger_has_vouched(const struct ledger *ledger, enum coin coin, int64_t since_s,
+                        int64_t end_s);
 
 // Lost blocks (ledger_losses.c)
 
@@ -270,10 +300,11 @@ int64_t ledger_last_arrival(const struct ledger *ledger, enum coin coin);
 // earlier pool.
 void ledger_gaps(const struct ledger *ledger, enum coin coin, int64_t now_s, struct gaps *gaps);
 // As ledger_gaps, from a store that no ledger has loaded, such as that of an earlier pool.
-// FOUND_NO: there is none.
-enum found ledger_read_gaps(struct store *store, enum coin coin, int64_t now_s, struct gaps *gaps);
-// Sets *until_s to the time of the last block that such a store has read, if it has read any. False
-// if the store cannot be read.
+// genesis_s: when that pool began. FOUND_NO: there is none.
+enum found ledger_read_gaps(struct store *store, enum coin coin, int64_t genesis_s, int64_t now_s,
+                            struct gaps *gaps);
+// Raises *until_s to the time of the last block that such a store has read, or up to which it has
+// watched without a daemon. False if the store cannot be read.
 bool ledger_read_scanned(struct store *store, enum coin coin, int64_t *until_s);
 const struct earlier_book *ledger_earlier(const struct ledger *ledger);
 struct known_txid **ledger_export_txids(struct ledger *ledger); // for payment_walk.h

@@ -172,6 +172,7 @@ static struct ledger_block *merge(struct ledger *ledger, const struct ledger_blo
     keep_best_pow(block, &facts->pow);
     block->loss.signs |= facts->loss.signs;
     ledger->books[facts->coin].losses.has_news = true;
+    ledger->books[facts->coin].vouching.has_news = true;
     *is_news = gains_outputs || gains_share || gains_txid;
     ledger->books[facts->coin].header = (struct hash256){};
     return block;

@@ -13,6 +13,7 @@ enum block_state {
     BLOCK_ORPHANED,
     BLOCK_MATURE,
     BLOCK_PENDING, // that chain has not reached its height, or the daemon has not answered
+    BLOCK_VOUCHED, // mature by the best headers or a trusted lender; no daemon has checked that
 };
 
 // Whether a kept block is being submitted again (node/mining/daemons/blocks.c).
@@ -47,11 +48,11 @@ enum payments_state {
     PAYMENTS_LATE_LOOKUP, // a read for payments older than this record returned FOUND_LATER
 };
 
-// The block that the best headers have at the height of a pending block of the pool's own coin.
+// The block that the best headers have at the height of a block of the pool's own coin.
 enum header_evidence {
-    HEADERS_UNKNOWN, // they end below it, or were not compared
+    HEADERS_UNKNOWN, // it is not among them and they end below it, or they were not compared
     HEADERS_HAVE_IT,
-    HEADERS_HAVE_OTHER,
+    HEADERS_HAVE_OTHER, // or they end below it, and its branch has lost
 };
 
 // Private to the ledger.
@@ -151,10 +152,11 @@ struct ledger_block {
     struct block_upkeep upkeep;
 };
 
-// True if the daemon's chain has it. Its outputs are then payments, unless it is disputed.
+// True if the coin's chain has it. Its outputs are then payments, unless it is disputed.
 static inline bool block_is_paying(const struct ledger_block *block)
 {
-    return block->state == BLOCK_IN_CHAIN || block->state == BLOCK_MATURE;
+    return block->state == BLOCK_IN_CHAIN || block->state == BLOCK_MATURE ||
+           block->state == BLOCK_VOUCHED;
 }
 
 // ledger_disputes.c has the rules.

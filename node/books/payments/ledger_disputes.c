@@ -4,6 +4,7 @@
 //
 //   it is mature, or the daemon has another block at its height           not disputed
 //   it is disputed, and has been judged as lost (ledger_losses.c)         disputed
+//   the best headers end below it, and have more work than its branch     disputed
 //   the best headers reach the daemon's tip, and have another block       disputed
 //   the best headers lead the daemon's tip, and have the block            not disputed
 //   the daemon is cut off, and no block of another pool builds on it      disputed
@@ -41,6 +42,23 @@ static bool has_only_own_above(const struct coin_book *book, const struct ledger
     return next > book->tip.height;
 }
 
+// With fast blocks, or across a retarget, the branch with more work can be the shorter one.
+bool ledger_is_outworked(const struct ledger *ledger, const struct ledger_block *block)
+{
+    const struct header_node *best = find_best(ledger, block->coin);
+    return best != nullptr && block->height > best->height &&
+           header_chain_has(sharechain_headers(ledger->chain), &block->id);
+}
+
+bool ledger_is_left_by_daemon(const struct ledger *ledger, const struct ledger_block *block)
+{
+    const struct coin_book *book = &ledger->books[block->coin];
+    bool may_pay =
+        block_is_paying(block) || (block->state == BLOCK_PENDING && !block_is_refused(block));
+    return may_pay && book->has_tip && ledger_is_outworked(ledger, block) &&
+           hash_equal(&find_best(ledger, block->coin)->id, &book->tip.id);
+}
+
 bool ledger_has_cause_to_dispute(const struct ledger *ledger, const struct ledger_block *block)
 {
     const struct coin_book *book = &ledger->books[block->coin];
@@ -48,6 +66,9 @@ bool ledger_has_cause_to_dispute(const struct ledger *ledger, const struct ledge
     if (block->state != BLOCK_IN_CHAIN)
         return false;
     if (block_is_disputed(block) && block_is_lost(block))
+        return true;
+    if (ledger_is_outworked(ledger, block) &&
+        !chain_has_cheap_blocks(sharechain_pool(ledger->chain)->chain))
         return true;
     const struct header_node *header = ledger_find_header(ledger, best, block->height);
     if (header != nullptr && best->height >= book->tip.height &&
@@ -102,8 +123,8 @@ void ledger_review_disputes(struct ledger *ledger, enum coin coin, bool is_cut_o
     struct dispute_tracker *tracker = &book->disputes;
     const struct header_node *best = find_best(ledger, coin);
     const struct hash256 best_id = best != nullptr ? best->id : (struct hash256){};
-    if (tracker->is_current && is_cut_off == tracker->is_cut_off &&
-        hash_equal(&best_id, &tracker->best))
+    const bool is_new_best = !hash_equal(&best_id, &tracker->best);
+    if (tracker->is_current && is_cut_off == tracker->is_cut_off && !is_new_best)
         return;
     book->losses.has_news |= is_cut_off != tracker->is_cut_off;
     *tracker = (struct dispute_tracker){.is_current = true,
@@ -112,6 +133,10 @@ void ledger_review_disputes(struct ledger *ledger, enum coin coin, bool is_cut_o
                                         .since_s = fork_time(ledger, book)};
     for (size_t i = book->blocks.count; i > 0; i--) {
         struct ledger_block *block = book->blocks.items[i - 1];
+        // The daemon's tip can arrive, and be checked, before its header.
+        if (is_new_best && block->upkeep.checked == book->serial &&
+            ledger_is_left_by_daemon(ledger, block))
+            coin_book_recheck(book, block);
         review(ledger, book, block);
         if (!block_is_disputed(block))
             continue;

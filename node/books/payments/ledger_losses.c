@@ -39,8 +39,8 @@
 // - A lender lists a borrower's solo block only if its daemon rejects it.
 // - A share that hides a block's work behind harder bits is noticed only as it arrives, not in a
 //   later sync.
-// - Dogecoin has no headers here. Without a daemon, a block stays unconfirmed unless a lender's
-//   template builds on another block of exactly its height.
+// - Dogecoin has no headers here. Without a daemon, a replaced block stays unconfirmed unless a
+//   lender's template builds on another block of exactly its height.
 #include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -200,7 +200,7 @@ static bool is_answer_outdated(const struct loss_pass *pass, const struct ledger
 
 static enum block_place place_of(const struct loss_pass *pass, const struct ledger_block *block)
 {
-    if (block->state == BLOCK_MATURE)
+    if (block->state == BLOCK_MATURE || block->state == BLOCK_VOUCHED)
         return PLACE_IN_CHAIN;
     // A find that was orphaned while the node was in another pool has no verdict in this store.
     bool lacks_verdict =

@@ -45,8 +45,11 @@ static struct merge_place finds_of(enum coin coin)
 // Of two states, the one that a block usually reaches later counts. The daemon corrects a mistake.
 static bool is_later(enum block_state state, enum block_state other)
 {
-    static const int ranks[] = {
-        [BLOCK_PENDING] = 0, [BLOCK_IN_CHAIN] = 1, [BLOCK_ORPHANED] = 2, [BLOCK_MATURE] = 3};
+    static const int ranks[] = {[BLOCK_PENDING] = 0,
+                                [BLOCK_IN_CHAIN] = 1,
+                                [BLOCK_VOUCHED] = 2,
+                                [BLOCK_ORPHANED] = 3,
+                                [BLOCK_MATURE] = 4};
     return ranks[state] > ranks[other];
 }
 
@@ -62,7 +65,7 @@ static void remove_payments(const struct coin_merge *coin, struct ledger_block b
 
 static enum block_state state_of(enum found found, const struct buffer *value)
 {
-    return found == FOUND_YES && value->size == 1 && value->data[0] < BLOCK_PENDING
+    return found == FOUND_YES && value->size == 1 && value->data[0] <= BLOCK_VOUCHED
                ? (enum block_state)value->data[0]
                : BLOCK_PENDING;
 }

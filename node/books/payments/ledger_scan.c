@@ -403,10 +403,13 @@ static void collect_gaps(const struct coin_book *book, bool is_behind, int64_t n
     if (lacking_s != 0 && (fork_s == 0 || lacking_s < fork_s))
         fork_s = lacking_s;
     bool has_fork = fork_s != 0 && fork_s < scan->until_s;
-    if (scan->has_skipped || is_behind)
-        gaps_add(gaps, &(struct gap){.cause = scan->has_skipped ? scan->cause : GAP_NO_DAEMON,
-                                     .since_s = has_fork ? fork_s : scan->until_s,
-                                     .until_s = now_s > scan->until_s ? now_s : scan->until_s});
+    const struct gap unread = {.cause = scan->has_skipped ? scan->cause : GAP_NO_DAEMON,
+                               .since_s = has_fork ? fork_s : scan->until_s,
+                               .until_s = now_s > scan->until_s ? now_s : scan->until_s};
+    if (scan->has_skipped || (is_behind && book->has_tip))
+        gaps_add(gaps, &unread);
+    else if (is_behind)
+        coin_book_add_unvouched(book, &unread, gaps);
 }
 
 static void list_gaps(const struct ledger *ledger, enum coin coin, int64_t now_s, struct gaps *gaps)
@@ -426,11 +429,17 @@ void ledger_gaps(const struct ledger *ledger, enum coin coin, int64_t now_s, str
     earlier_book_add_gaps(&ledger->earlier, coin, now_s, gaps);
 }
 
-enum found ledger_read_gaps(struct store *store, enum coin coin, int64_t now_s, struct gaps *gaps)
+enum found ledger_read_gaps(struct store *store, enum coin coin, int64_t genesis_s, int64_t now_s,
+                            struct gaps *gaps)
 {
-    struct coin_book book = {.coin = coin, .scan.height = -1};
+    struct coin_book book = {.coin = coin, .scan = {.height = -1, .until_s = genesis_s}};
     if (!ledger_load_progress(store, &book))
         return FOUND_LATER;
     collect_gaps(&book, false, now_s, gaps);
+    // The caller states the time after ledger_read_scanned.
+    book.vouching.is_watching = true;
+    if (book.vouching.until_s > book.scan.until_s)
+        coin_book_add_unvouched(
+            &book, &(struct gap){GAP_NO_DAEMON, book.scan.until_s, book.vouching.until_s}, gaps);
     return gaps->count > 0 ? FOUND_YES : FOUND_NO;
 }

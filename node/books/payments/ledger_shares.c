@@ -214,6 +214,8 @@ static enum found add_share(struct ledger *ledger, struct coin_book *book, const
                               &(struct payee){share.info.payout_script, share.info.aux_script});
         ledger_add(ledger, &facts);
     }
+    if (book->coin == COIN_AUX && found == FOUND_NO)
+        coin_book_miss_block(book, facts.time);
     if (book->coin == COIN_AUX || found == FOUND_LATER)
         return found == FOUND_LATER ? FOUND_LATER : FOUND_YES;
     enum found on_best = find_on_best_headers(ledger, &facts);
@@ -311,8 +313,9 @@ static bool compare_with_headers(struct ledger *ledger, struct ledger_block *blo
     // A block of an earlier pool can be older than the first header of this one.
     bool is_covered = block->height >= (int64_t)sharechain_pool(ledger->chain)->anchor_height &&
                       block->height <= best_height;
+    bool has_lost = is_covered || ledger_is_outworked(ledger, block);
     block->upkeep.headers = on_best == FOUND_YES ? HEADERS_HAVE_IT
-                            : is_covered         ? HEADERS_HAVE_OTHER
+                            : has_lost           ? HEADERS_HAVE_OTHER
                                                  : HEADERS_UNKNOWN;
     // Its header has come after its share, so add_share has not stored it.
     if (on_best == FOUND_YES && block->link_height != 0 && !block->upkeep.is_stored)
@@ -333,10 +336,12 @@ void ledger_follow_headers(struct ledger *ledger)
             block->upkeep.headers != HEADERS_UNKNOWN && !ledger_is_recent(best, block->height);
         // The daemon that has orphaned a block may itself be on a dead fork. Own finds are left
         // out: each has a record already, and an old one has no outputs left to store.
-        bool is_open = block->state == BLOCK_PENDING ||
+        bool is_open = block->state == BLOCK_PENDING || block->state == BLOCK_VOUCHED ||
+                       (block->state == BLOCK_IN_CHAIN && book->vouching.is_on) ||
                        (block->state == BLOCK_ORPHANED && !block_is_found_here(block));
         if (is_open && !is_decided && !compare_with_headers(ledger, block))
             return;
     }
     book->header = best->id;
+    book->vouching.has_news = true;
 }

@@ -87,6 +87,22 @@ struct dispute_tracker {
     int64_t since_s;
 };
 
+// The state of ledger_vouch.c.
+struct vouching {
+    // Saved. Up to until_s, the node has seen and decided the pool's blocks, except in `open` and
+    // from pending_s on.
+    int64_t until_s;   // 0: it has never watched
+    int64_t pending_s; // time of the oldest block that is still maturing; 0: there is none
+    struct gaps open;
+    // Not saved
+    bool is_on, is_watching;
+    bool has_news;             // a block or a tip has changed since the last pass
+    bool is_unsaved;           // `open` or pending_s has changed
+    int64_t saved_s, passed_s; // Unix times of the last write and of the last pass
+    int64_t height;            // of the best header, or of the lender's tip
+    size_t turn;               // index of the block that the next question to a lender begins with
+};
+
 // The blocks of one coin.
 struct coin_book {
     enum coin coin;
@@ -111,6 +127,7 @@ struct coin_book {
 
     struct loss_tracker losses;
     struct dispute_tracker disputes;
+    struct vouching vouching;
     struct scan scan;
     struct unread unread;
     struct solo_backlog backlog;
@@ -198,13 +215,23 @@ bool ledger_is_recent(const struct header_node *best, int64_t height);
 // ledger_disputes.c
 // Sets or clears SIGN_DISPUTED, which ledger_losses.c saves later. ledger_pay_out must follow.
 void coin_book_mark_dispute(struct coin_book *book, struct ledger_block *block, bool is_disputed);
+// True if the best headers have the block's header on another branch, and end below it.
+bool ledger_is_outworked(const struct ledger *ledger, const struct ledger_block *block);
+// As ledger_is_outworked, if the daemon is on those headers and the block's state does not say so.
+bool ledger_is_left_by_daemon(const struct ledger *ledger, const struct ledger_block *block);
 bool ledger_has_cause_to_dispute(const struct ledger *ledger, const struct ledger_block *block);
 
 // ledger_store.c
 // Set in the numbers of auxiliary blocks in keys, so that both lists fit into one table.
 #define LEDGER_AUX_NUMBER ((uint64_t)1 << 63)
 // The members of a coin_book that have a record each.
-enum progress_part { PROGRESS_SCAN, PROGRESS_UNREAD, PROGRESS_GAPS, PROGRESS_BACKLOG };
+enum progress_part {
+    PROGRESS_SCAN,
+    PROGRESS_UNREAD,
+    PROGRESS_GAPS,
+    PROGRESS_BACKLOG,
+    PROGRESS_VOUCHING
+};
 // These encode or decode the record of a block or a find. Decoding a block allocates its outputs.
 void ledger_block_fields(struct codec *codec, struct ledger_block *block);
 void ledger_find_fields(struct codec *codec, struct ledger_block *block);
@@ -241,6 +268,13 @@ void ledger_plan_backlog(struct ledger *ledger, struct coin_book *book);
 // Turns the saved gaps that the daemon's blocks can close into unread ranges, once the scan has
 // begun. Those from before the pool wait until the scan has reached the tip.
 void ledger_scan_reopen(struct ledger *ledger, struct coin_book *book);
+
+// ledger_vouch.c
+// Call for a block with this time that the ledger cannot add or keep.
+void coin_book_miss_block(struct coin_book *book, int64_t time_s);
+// Adds the parts of a time without a daemon in which the node may have missed a payment.
+void coin_book_add_unvouched(const struct coin_book *book, const struct gap *unread,
+                             struct gaps *gaps);
 
 // ledger_recognise.c
 // Adds a block of the daemon's chain if it has a tag of shoal. False if a read is pending.

@@ -8,6 +8,7 @@
 //   RECORD_LOSS              coin || height || id  -> the verdict on a lost block, and its signs
 //   RECORD_SCAN                      coin          -> how far the daemon's chain has been read
 //                                    the same || 0 -> the backlog of solo blocks
+//                                    the same || 1 -> the time watched without a daemon
 //   RECORD_UNREAD                    coin          -> the ranges that the scan has passed
 //   RECORD_GAPS                      coin          -> the gaps that no unread range explains
 #include <stdlib.h>
@@ -36,7 +37,8 @@ static const enum record_kind block_kinds[COINS_COUNT] = {[COIN_OWN] = RECORD_BL
 static const enum record_kind progress_kinds[] = {[PROGRESS_SCAN] = RECORD_SCAN,
                                                   [PROGRESS_UNREAD] = RECORD_UNREAD,
                                                   [PROGRESS_GAPS] = RECORD_GAPS,
-                                                  [PROGRESS_BACKLOG] = RECORD_SCAN};
+                                                  [PROGRESS_BACKLOG] = RECORD_SCAN,
+                                                  [PROGRESS_VOUCHING] = RECORD_SCAN};
 
 // The state of a block and the bytes of a find have the key of their main record and a zero byte
 // (name_after). A walk therefore visits them right after it.
@@ -109,7 +111,7 @@ static void find_state_fields(struct codec *codec, struct ledger_block *block)
     bool is_pending = block->state == BLOCK_PENDING;
     int64_t confirmations = is_pending ? 0 : block_is_paying(block) ? 1 : -1;
     block->state =
-        codec_enum(codec, "state", is_pending ? BLOCK_IN_CHAIN : block->state, BLOCK_MATURE + 1);
+        codec_enum(codec, "state", is_pending ? BLOCK_IN_CHAIN : block->state, BLOCK_VOUCHED + 1);
     codec_i64(codec, "confirmations", &confirmations);
     if (block->state == BLOCK_IN_CHAIN && confirmations == 0)
         block->state = BLOCK_PENDING;
@@ -164,6 +166,15 @@ static void backlog_fields(struct codec *codec, struct solo_backlog *backlog)
     codec_i64(codec, "since", &backlog->since_s);
     codec_i64(codec, "until", &backlog->until_s);
     backlog->is_planned = true;
+}
+
+static void vouching_fields(struct codec *codec, struct vouching *vouching)
+{
+    codec_version(codec, VERSION);
+    codec_i64(codec, "until", &vouching->until_s);
+    codec_i64(codec, "pending", &vouching->pending_s);
+    codec_require(codec, vouching->until_s >= 0 && vouching->pending_s >= 0);
+    gaps_fields(codec, &vouching->open);
 }
 
 static void put_block_state(struct ledger *ledger, const struct ledger_block *block)
@@ -256,7 +267,8 @@ void ledger_unstore_loss(struct ledger *ledger, struct ledger_block *block)
 
 static struct record_key progress_key(const struct coin_book *book, enum progress_part part)
 {
-    return (struct record_key){{(uint8_t)book->coin}, part == PROGRESS_BACKLOG ? 2 : 1};
+    return (struct record_key){{(uint8_t)book->coin, part == PROGRESS_VOUCHING ? 1 : 0},
+                               part == PROGRESS_BACKLOG || part == PROGRESS_VOUCHING ? 2 : 1};
 }
 
 static void progress_fields(struct codec *codec, struct coin_book *book, enum progress_part part)
@@ -273,6 +285,9 @@ static void progress_fields(struct codec *codec, struct coin_book *book, enum pr
         break;
     case PROGRESS_BACKLOG:
         backlog_fields(codec, &book->backlog);
+        break;
+    case PROGRESS_VOUCHING:
+        vouching_fields(codec, &book->vouching);
         break;
     }
 }
@@ -335,7 +350,7 @@ static bool load_block(void *context, struct bytes_view key, struct bytes_view v
     // The longer key is that of the state of the block before it.
     if (!reader_is_done(&names)) {
         struct ledger_block *block = ledger_find(loading->ledger, read.coin, &read.id);
-        enum block_state state = codec_enum(&codec, "state", BLOCK_PENDING, BLOCK_PENDING + 1);
+        enum block_state state = codec_enum(&codec, "state", BLOCK_PENDING, BLOCK_VOUCHED + 1);
         if (block != nullptr && codec_is_done(&codec))
             block->state = state;
         return true;
@@ -467,7 +482,7 @@ static bool complete_mature_blocks(struct ledger *ledger, const struct coin_book
     for (size_t i = 0; i < book->blocks.count; i++) {
         struct ledger_block *block = book->blocks.items[i];
         block->upkeep.is_doubted = block->state == BLOCK_MATURE;
-        if (block->state != BLOCK_MATURE)
+        if (block->state != BLOCK_MATURE && block->state != BLOCK_VOUCHED)
             continue;
         ledger_pay_out(ledger, block, false);
         if (block->upkeep.payments != PAYMENTS_CURRENT)
@@ -479,14 +494,17 @@ static bool complete_mature_blocks(struct ledger *ledger, const struct coin_book
 bool ledger_load_progress(struct store *store, struct coin_book *book)
 {
     return load_part(store, book, PROGRESS_SCAN) && load_part(store, book, PROGRESS_GAPS) &&
-           load_part(store, book, PROGRESS_UNREAD) && load_part(store, book, PROGRESS_BACKLOG);
+           load_part(store, book, PROGRESS_UNREAD) && load_part(store, book, PROGRESS_BACKLOG) &&
+           load_part(store, book, PROGRESS_VOUCHING);
 }
 
 bool ledger_read_scanned(struct store *store, enum coin coin, int64_t *until_s)
 {
     struct coin_book book = {.coin = coin, .scan.until_s = *until_s};
-    bool is_read = load_part(store, &book, PROGRESS_SCAN);
-    *until_s = book.scan.until_s;
+    bool is_read =
+        load_part(store, &book, PROGRESS_SCAN) && load_part(store, &book, PROGRESS_VOUCHING);
+    *until_s =
+        book.scan.until_s > book.vouching.until_s ? book.scan.until_s : book.vouching.until_s;
     return is_read;
 }
 

@@ -1,9 +1,9 @@
 // Limits the number of blocks in memory and in the store. Payments and finds are never removed.
 //
-// Unconfirmed blocks of the pool's own coin stay until a daemon has decided them, because a peer
-// can add one only with the work of a block. Each takes 0.6 kB, and 48 bytes for each output. A
-// year without a daemon, at 100 blocks a day with 48 outputs, costs 110 MB. On one core, loading
-// them takes 0.2 s, a pass over them 1 ms, and a search of all outputs 30 ms.
+// Vouched blocks, and pending ones of the pool's own coin, stay until a daemon has decided them. A
+// stranger can add one only with the work of a block. Each takes 0.6 kB, and 48 bytes for each
+// output. A year without a daemon, at 100 blocks a day with 48 outputs, costs 110 MB. On one core,
+// a pass over them takes 1 ms, and a search of all outputs 30 ms.
 #include <stdlib.h>
 #include <string.h>
 #include "node/books/payments/ledger_state.h"
@@ -118,6 +118,7 @@ bool ledger_trim(struct ledger *ledger, struct coin_book *book)
     } else if (counts[QUOTA_CLAIM] > CLAIMS_MAX) {
         // Without a daemon, no answer has separated the real blocks from the claims yet.
         book->has_dropped |= !book->has_tip;
+        coin_book_miss_block(book, items[first[QUOTA_CLAIM]]->time);
         coin_book_remove(book, first[QUOTA_CLAIM]);
     } else if (counts[QUOTA_LOSS] > LOSSES_MAX) {
         ledger_unstore_loss(ledger, items[first[QUOTA_LOSS]]);

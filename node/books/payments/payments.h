@@ -1,8 +1,8 @@
 // Payments by payout address, for records of any age. The ledger writes them, and holds only the
 // newest blocks itself.
 //
-// Only blocks on the chain of this node's coin daemon count. The key begins with the script, so
-// that the payments of one address are read without any others:
+// Only blocks on the chain of this node's coin daemon count, and vouched ones. The key begins with
+// the script, so that the payments of one address are read without any others:
 //   RECORD_PAYMENT   coin || size of script || script || be32 height || be16 output || block id
 //                    -> version || time || amount
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_PAYMENTS_H

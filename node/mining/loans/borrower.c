@@ -7,6 +7,7 @@
 #include "node/mining/loans/borrower_empty.h"
 #include "node/mining/loans/borrower_handed.h"
 #include "node/mining/loans/borrower_offers.h"
+#include "node/mining/loans/borrower_vouch.h"
 #include "node/mining/daemons/daemons.h"
 #include "node/mining/swarm/swarm.h"
 
@@ -35,6 +36,7 @@ struct coin_borrowing {
     bool has_resumed; // resume_blocks has run
     bool has_old_tip; // a tip was refused as too old, and no template was accepted since
     struct borrower_handed handed;
+    struct borrower_vouch vouch;
 };
 
 struct node_borrower {
@@ -404,6 +406,13 @@ static void on_receipt(void *context, const struct loan_block *block, enum loan_
                                  now_of(borrower));
 }
 
+static void on_aux_ids(void *context, const struct hash256 *ids, const enum loan_place *places,
+                       size_t count)
+{
+    struct node_borrower *borrower = context;
+    borrower_vouch_receive(&borrower->coins[COIN_AUX].vouch, ids, places, count);
+}
+
 // Continues with the finds of earlier processes that no daemon has judged.
 static void resume_blocks(struct node_borrower *borrower, struct coin_borrowing *of, struct now now)
 {
@@ -460,10 +469,12 @@ static void look(struct node_borrower *borrower, struct now now)
         leave_tip(borrower, aux);
     }
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        struct coin_borrowing *of = &borrower->coins[coin];
+        borrower_vouch_look(&of->vouch, of->in_use, of->parts.status->state == BORROW_ACTIVE, now);
         if (!is_in_demand(borrower, coin))
             continue;
-        resume_blocks(borrower, &borrower->coins[coin], now);
-        update_status(borrower, &borrower->coins[coin]);
+        resume_blocks(borrower, of, now);
+        update_status(borrower, of);
     }
 }
 
@@ -507,7 +518,8 @@ struct loan_borrower_events borrower_events(struct node_borrower *borrower)
                                          .template_arrived = on_template,
                                          .lender_left = on_lender_left,
                                          .handed_over = on_receipt,
-                                         .tips_seen = on_tips};
+                                         .tips_seen = on_tips,
+                                         .aux_ids_arrived = on_aux_ids};
 }
 
 void borrower_connect(struct node_borrower *borrower, struct swarm *swarm)
@@ -518,6 +530,7 @@ void borrower_connect(struct node_borrower *borrower, struct swarm *swarm)
         of->handed = (struct borrower_handed){.blocks = of->parts.blocks,
                                               .swarm = swarm,
                                               .bars = {.blocks = of->parts.blocks, .swarm = swarm}};
+        of->vouch = (struct borrower_vouch){.blocks = of->parts.blocks, .swarm = swarm};
     }
     borrower->offers =
         (struct borrower_offers){.blocks = borrower->coins[COIN_OWN].parts.blocks, .swarm = swarm};

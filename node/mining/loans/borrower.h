@@ -2,7 +2,7 @@
 // decides when a coin needs it, and the network chooses the lenders (dht/loans/loan.h). This part
 // applies the trust settings, and keeps the newest template: that of a lender (borrower_check.h),
 // or else an empty block (borrower_empty.h). Found blocks go to their lender (borrower_handed.h),
-// empty ones to all peers (borrower_offers.h).
+// empty ones to all peers (borrower_offers.h). borrower_vouch.h gets payments confirmed.
 //
 // The states of a coin (enum borrow_state):
 //

@@ -283,6 +283,22 @@ enum loan_receipt lender_complete(struct lender *lender, const struct bytes_view
     return LOAN_RECEIPT_LATER;
 }
 
+// A block that another lender has vouched for stays open: only the own daemon's word is passed on.
+bool lender_place_aux_ids(const struct ledger *ledger, const struct hash256 *ids,
+                          enum loan_place *places, size_t count)
+{
+    if (ledger == nullptr || !ledger_has_tip(ledger, COIN_AUX))
+        return false;
+    for (size_t i = 0; i < count; i++) {
+        const struct ledger_block *block = ledger_find(ledger, COIN_AUX, &ids[i]);
+        const enum block_state state = block == nullptr ? BLOCK_PENDING : block->state;
+        places[i] = state == BLOCK_MATURE     ? LOAN_PLACE_MATURE
+                    : state == BLOCK_ORPHANED ? LOAN_PLACE_REPLACED
+                                              : LOAN_PLACE_OPEN;
+    }
+    return true;
+}
+
 struct lender_view lender_view(const struct lender *lender)
 {
     if (lender == nullptr)

@@ -25,6 +25,7 @@
 #define LENDER_BLOCKS_PER_TIP 4
 
 struct block_template;
+struct ledger;
 struct lender;
 struct node_blocks;
 struct swarm;
@@ -49,5 +50,8 @@ struct lender_view lender_view(const struct lender *lender);
 // The events of struct loan_lender_events.
 void lender_template_lent(struct lender *lender);
 enum loan_receipt lender_complete(struct lender *lender, const struct bytes_view *bytes);
+// The ledger is nullptr until the books are open.
+bool lender_place_aux_ids(const struct ledger *ledger, const struct hash256 *ids,
+                          enum loan_place *places, size_t count);
 
 #endif

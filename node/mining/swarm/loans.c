@@ -76,6 +76,12 @@ void swarm_withdraw_block(struct swarm *swarm, const struct hash256 *id)
         network_withdraw_block(swarm->network, id);
 }
 
+void swarm_ask_aux_ids(struct swarm *swarm, const struct hash256 *ids, size_t count)
+{
+    if (swarm->network != nullptr)
+        network_ask_aux_ids(swarm->network, ids, count);
+}
+
 void swarm_leave_lender(struct swarm *swarm, enum coin coin, const struct node_id *id)
 {
     if (swarm->network != nullptr)

@@ -192,6 +192,7 @@ void swarm_block_found(struct swarm *swarm, const struct hash256 *id,
 void swarm_trust(struct swarm *swarm, const struct loan_trust *trust);
 void swarm_borrow(struct swarm *swarm, enum coin coin, bool is_wanted);
 void swarm_hand_over(struct swarm *swarm, const struct loan_block *block);
+void swarm_ask_aux_ids(struct swarm *swarm, const struct hash256 *ids, size_t count);
 void swarm_leave_lender(struct swarm *swarm, enum coin coin, const struct node_id *id);
 void swarm_lend(struct swarm *swarm, enum coin coin, const struct bytes_view *bytes);
 void swarm_send_receipts(struct swarm *swarm, struct now now);

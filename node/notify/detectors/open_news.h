@@ -6,7 +6,8 @@
 #include "node/base/encoding/codec.h"
 #include "node/base/encoding/hash.h"
 
-// Without a daemon no block matures, so the list can fill. The oldest, deepest one is then dropped.
+// Without a daemon no block is final, so the list can fill. The oldest, deepest one is then
+// dropped.
 #define OPEN_NEWS_MAX 512
 
 struct open_block {

@@ -37,6 +37,7 @@ struct news_walk {
     enum coin coin;
     const struct view_news_reader *reader;
     bool is_unconfirmed; // the walk visits only unconfirmed payments
+    bool is_vouched;     // it visits only those of vouched blocks
     const char *loss;    // of the block whose payments it visits
     size_t count;        // of the visited payments
     // Whether the current output was visited, by is_guest. A guest that names the owner's auxiliary
@@ -185,6 +186,8 @@ static bool is_wanted(const struct news_walk *walk, const struct ledger_block *b
         return false;
     if (view_maturity(walk->view, block).is_unconfirmed)
         return walk->is_unconfirmed;
+    if (walk->is_vouched)
+        return block->state == BLOCK_VOUCHED;
     return !walk->is_unconfirmed && block_is_paying(block) && !block_is_lost(block);
 }
 
@@ -217,20 +220,23 @@ static int64_t walk_payments(struct news_walk *walk, int64_t above, int64_t deep
     return deep > above ? deep : above;
 }
 
-static bool can_visit_all(struct news_walk *walk, int64_t above, int64_t deep)
+static bool has_all_pairs(struct news_walk *walk, int64_t above, int64_t deep)
 {
-    struct ledger *ledger = walk->view->books->ledger;
-    struct ledger_list blocks = ledger_blocks(ledger, walk->coin);
-    int64_t unread;
+    struct ledger_list blocks = ledger_blocks(walk->view->books->ledger, walk->coin);
     bool has_pairs = true;
-    if (ledger_complete_height(ledger, walk->coin) < deep ||
-        ledger_unread_height(ledger, walk->coin, &unread))
-        return false;
     for (size_t i = 0; i < blocks.count && blocks.items[i]->height <= deep; i++) {
         if (blocks.items[i]->height > above && is_wanted(walk, blocks.items[i]))
             has_pairs &= list_pairs(walk, blocks.items[i]);
     }
     return has_pairs;
+}
+
+static bool can_visit_all(struct news_walk *walk, int64_t above, int64_t deep)
+{
+    struct ledger *ledger = walk->view->books->ledger;
+    int64_t unread;
+    return ledger_complete_height(ledger, walk->coin) >= deep &&
+           !ledger_unread_height(ledger, walk->coin, &unread) && has_all_pairs(walk, above, deep);
 }
 
 // A mark is the height up to which the caller has received payments. A mark far above the tip is
@@ -247,6 +253,23 @@ static int64_t deep_height(const struct view *view, enum coin coin, int64_t next
     return ledger_height_below(view->books->ledger, coin, next_height, PAYMENT_LEVELS);
 }
 
+// As view_each_new_payment, without a daemon. A lender's height may be false, so it neither sets
+// nor lowers the mark.
+static int64_t walk_vouched(struct news_walk walk, int64_t above)
+{
+    const struct ledger *ledger = walk.view->books->ledger;
+    const int64_t top = ledger_vouched_height(ledger, walk.coin);
+    if (above == INT64_MAX || top == 0 || !ledger_is_vouching(ledger, walk.coin) ||
+        ledger_last_arrival(ledger, walk.coin) < 0)
+        return -1;
+    const int64_t deep = deep_height(walk.view, walk.coin, top + 1);
+    const bool is_ready = !walk.reader->needs_all || has_all_pairs(&walk, above, deep);
+    if (is_ready)
+        walk_payments(&walk, above, deep);
+    clear_walk(&walk);
+    return !is_ready ? -1 : deep > above ? deep : above;
+}
+
 // Without a valid mark, reporting starts at the current height. Older blocks are not reported, even
 // if the ledger reads them later.
 int64_t view_each_new_payment(const struct view *view, enum coin coin, int64_t above,
@@ -256,7 +279,9 @@ int64_t view_each_new_payment(const struct view *view, enum coin coin, int64_t a
     int64_t checked = ledger_checked_height(view->books->ledger, coin);
     int64_t deep = deep_height(view, coin, ledger_tip_height(view->books->ledger, coin) + 1);
     if (!ledger_has_tip(view->books->ledger, coin))
-        return -1;
+        return walk_vouched(
+            (struct news_walk){.view = view, .coin = coin, .reader = reader, .is_vouched = true},
+            above);
     if (is_far_ahead(view, coin, above, deep))
         return deep > 0 ? deep : 0;
     struct news_walk walk = {.view = view, .coin = coin, .reader = reader};

@@ -3,7 +3,7 @@
 //   in memory  the newest blocks with their outputs, also pending and orphaned ones. The page of a
 //              miner and notifications use these, so they never wait for the disk. Unconfirmed
 //              payments are only here.
-//   recorded   blocks of any age, but only those in the daemon's chain. A read may be pending.
+//   recorded   blocks of any age, but only those in the coin's chain. A read may be pending.
 //
 // The records are a copy of the outputs and have no rules of their own. One function makes a struct
 // view_payment of either, and takes the state from the block in memory whenever there is one.

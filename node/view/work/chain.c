@@ -175,6 +175,10 @@ struct view_maturity view_maturity(const struct view *view, const struct ledger_
     struct view_maturity maturity = by_depth(view, block->coin, block->height);
     // The tip of a daemon that has not answered yet, or is catching up, is too low.
     int64_t needed = ledger_maturity(view->books->ledger, block->coin, block->height);
+    if (block->state == BLOCK_VOUCHED) {
+        int64_t depth = ledger_vouched_height(view->books->ledger, block->coin) - block->height + 1;
+        return mature(depth > needed ? depth : needed);
+    }
     if (block->state == BLOCK_MATURE)
         return maturity.confirmations < needed ? mature(needed) : maturity;
     // A database keeps a mature payment for good, so its depth is not enough: after an outage, the

@@ -478,7 +478,7 @@ export const payments = {
         const list = makeList('payments', 'page', context);
         const auxList = makeList('aux-payments', 'aux_page', context);
         const unconfirmed = makeUnrecorded('unconfirmed', 'Unconfirmed payments',
-            'Each is confirmed or disappears once your full node works.', context);
+            'Each counts once it is mature, or your full node confirms it.', context);
         const orphaned = makeUnrecorded('orphaned', 'Orphaned payments',
             'The chain has replaced these blocks. No sum or file counts them.', context);
         const related = makeFold('related', '', 'Miners have named these together with this address.');

@@ -26,6 +26,7 @@ struct cheat {
     struct swarm *swarm; // of the newest process
     struct cheat_coin coins[COINS_COUNT];
     bool holds_back, drops_blocks;
+    enum cheat_word word;
     uint64_t handed_count;
     size_t receipts[LOAN_RECEIPT_NONE + 1];
 };
@@ -220,6 +221,27 @@ static void on_tips(void *context, const struct hash256 *tips, size_t count)
     process->events.borrower.tips_seen(process->events.borrower.context, tips, count);
 }
 
+static bool on_aux_question(void *context, const struct hash256 *ids, enum loan_place *places,
+                            size_t count)
+{
+    const struct cheat_process *process = context;
+    const struct loan_lender_events *events = &process->events.lender;
+    const enum cheat_word word = process->cheat->word;
+    if (word == CHEAT_SAYS_NOTHING ||
+        !events->aux_ids_requested(events->context, ids, places, count))
+        return false;
+    for (size_t i = 0; i < count && word != CHEAT_SAYS_TRUTH; i++)
+        places[i] = word == CHEAT_CONFIRMS_ALL ? LOAN_PLACE_MATURE : LOAN_PLACE_REPLACED;
+    return true;
+}
+
+static void on_aux_answer(void *context, const struct hash256 *ids, const enum loan_place *places,
+                          size_t count)
+{
+    const struct loan_borrower_events *events = &((struct cheat_process *)context)->events.borrower;
+    events->aux_ids_arrived(events->context, ids, places, count);
+}
+
 static void end_process(void *context)
 {
     struct cheat_process *process = context;
@@ -242,9 +264,10 @@ struct swarm *__wrap_swarm_new(const struct node_core *core, struct stopwatch *s
     }
     if (process->cheat != nullptr) {
         used.block_arrived = on_block_arrived;
-        used.lender = (struct loan_lender_events){process, on_template_lent, on_block};
-        used.borrower = (struct loan_borrower_events){process,        on_check,   on_template,
-                                                      on_lender_left, on_receipt, on_tips};
+        used.lender =
+            (struct loan_lender_events){process, on_template_lent, on_block, on_aux_question};
+        used.borrower = (struct loan_borrower_events){
+            process, on_check, on_template, on_lender_left, on_receipt, on_tips, on_aux_answer};
     }
     process->swarm = __real_swarm_new(core, stopwatch, &used);
     if (process->cheat != nullptr)
@@ -285,6 +308,11 @@ void cheat_keep_blocks(struct cheat *cheat, enum coin coin)
 size_t cheat_tricks(const struct cheat *cheat, enum coin coin)
 {
     return cheat->coins[coin].tricks_count;
+}
+
+void cheat_answer_aux_ids(struct cheat *cheat, enum cheat_word word)
+{
+    cheat->word = word;
 }
 
 void cheat_drop_relayed(struct cheat *cheat)

@@ -27,6 +27,10 @@ void cheat_keep_blocks(struct cheat *cheat, enum coin coin);
 // The number of changed templates lent to borrowers, plus the number of blocks dropped.
 size_t cheat_tricks(const struct cheat *cheat, enum coin coin);
 
+// What it answers from now on when a borrower asks about auxiliary blocks.
+enum cheat_word { CHEAT_SAYS_TRUTH, CHEAT_SAYS_NOTHING, CHEAT_CONFIRMS_ALL, CHEAT_DENIES_ALL };
+void cheat_answer_aux_ids(struct cheat *cheat, enum cheat_word word);
+
 // From now on, its daemons get none of the whole blocks that peers send.
 void cheat_drop_relayed(struct cheat *cheat);
 

@@ -83,7 +83,7 @@ export const templates = {
     first: (start) => (!start.wouldBorrow && !start.wouldBorrowAux ? null : {
         title: 'Borrow work', note: start.isPrivate ? 'from members' : start.trustsMaker ? 'from the inviter' : '',
         lead: 'This needs another node of the pool that has a full node. ' +
-            `${firstLead(start)} Payments stay unconfirmed until your own full node works.`,
+            `${firstLead(start)} Payments stay unconfirmed until they are mature.`,
         values: { ...(start.isPrivate ? {} : { lenders: '' }) },
         hints: { lenders: start.trustsMaker ? 'Optional: you trust the maker of the invitation already.' :
             `${LENDERS}${needsLender(start) ? ' Without one, the node does not borrow.' : ''}` } }),

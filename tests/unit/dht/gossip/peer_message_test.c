@@ -67,6 +67,12 @@ UNIT_TEST(messages_are_the_arrays_of_the_layout)
          "930301c40161"},
         {{.type = PEER_RECEIPT, .request = 3, .receipt = 2}, "920302"},
         {{.type = PEER_EMPTY_BLOCK, .body = {(const uint8_t *)"b", 1}}, "91c40162"},
+        {{.type = PEER_GET_AUX_IDS}, "91c400"},
+        {{.type = PEER_AUX_IDS}, "92c400c400"},
+        {{.type = PEER_AUX_IDS,
+          .ids = {(const uint8_t *)"aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa", 32},
+          .items = {(const uint8_t *)"\2", 1}},
+         "92c4206161616161616161616161616161616161616161616161616161616161616161c40102"},
         {{.type = PEER_GET_LOOSE, .request = 3}, "9103"},
         {{.type = PEER_LOOSE, .request = 3}, "9203c400"},
         {{.type = PEER_BODIES, .request = 200}, "93ccc8c400c400"},
@@ -231,6 +237,8 @@ UNIT_TEST(messages_against_the_layout_are_refused)
         {PEER_PEERS, "91c4020101"},              // record of 257 bytes
         {PEER_BORROW, "9100"},
         {PEER_HAND_OVER, "930100c400"}, // no block
+        {PEER_GET_AUX_IDS, "91c40161"}, // incomplete id
+        {PEER_AUX_IDS, "92c400c40101"}, // a place without an id
         {PEER_TYPES_END, "90"},
         {PEER_HELLO - 1, "90"},
         {0, "90"},

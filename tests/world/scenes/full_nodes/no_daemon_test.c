@@ -542,6 +542,7 @@ WORLD_TEST(borrower_that_changes_its_pool_keeps_its_block_and_states_the_gap)
     scene_start(&scene);
     world_advance(world, 80 * MINUTE); // the pool is then older than its window
     struct owner owner = set_up_borrower(scene);
+    world_advance(world, 2 * MINUTE);
     rig_submit(owner.rig, SHARE_BLOCK);
     mine_slowly(&owner, scene.daemon, 1);
     int64_t found_at = integer_at(get(&owner, "/payments").json, "unconfirmed.0.found_at");
@@ -550,14 +551,23 @@ WORLD_TEST(borrower_that_changes_its_pool_keeps_its_block_and_states_the_gap)
     world_advance(world, 2 * SECOND);
     scene_await_work(owner.node);
     assert_true(has(&owner, "borrowing.state", "active"));
-    assert_true(truth_at(shoal_ask(owner.node, "blocks"), "blocks.0.is_unconfirmed"));
+    // The headers have buried the block, and the node has watched the old pool until it left.
+    assert_string_equal(text_at(shoal_ask(owner.node, "blocks"), "blocks.0.place"), "mature");
     struct json_value payments = get(&owner, "/payments").json;
-    assert_int_equal(count_at(payments, "unconfirmed"), 1);
-    assert_string_equal(text_at(payments, "gaps.0.cause"), "left_pool");
-    assert_true(integer_at(payments, "gaps.0.until") > found_at);
+    assert_int_equal(integer_at(payments, "total"), 1);
+    assert_int_equal(count_at(payments, "notes"), 1);
+    assert_string_equal(text_at(payments, "gaps.0.cause"), "no_daemon"); // before it joined
+    assert_true(integer_at(payments, "gaps.0.until") < found_at - 70);
+    struct json_value gap = json_first(json_get(payments, "gaps"));
+    while (!json_text_equals(json_get(gap, "cause"), "left_pool")) {
+        gap = json_next(gap);
+        assert_true(integer_at(gap, "since") > found_at - 70);
+    }
+    assert_true(integer_at(gap, "since") > found_at);
 
     // The store has the block's outputs, so a pruned daemon can confirm it.
     coin_daemon_prune(scene.daemon, HISTORY + 2100);
     add_daemon(&owner, "daemon", scene.daemon);
-    world_until(world, integer_at(get(&owner, "/payments").json, "total") == 1, MINUTE);
+    world_until(world, count_at(get(&owner, "/payments").json, "notes") == 0, MINUTE);
+    assert_int_equal(integer_at(get(&owner, "/payments").json, "total"), 1);
 }

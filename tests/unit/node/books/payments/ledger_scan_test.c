@@ -241,7 +241,8 @@ UNIT_TEST(released_gaps_are_found_by_their_times, set_up, tear_down)
     struct gaps gaps;
     put_released_gap(test, GAP_NO_BLOCKS, 1000, 1101);
     put_released_scan(test, BLOCKS - 1, BLOCKS - 11);
-    assert_int_equal(ledger_read_gaps(test->node.store, COIN_AUX, test->clock_s, &gaps), FOUND_YES);
+    assert_int_equal(ledger_read_gaps(test->node.store, COIN_AUX, 0, test->clock_s, &gaps),
+                     FOUND_YES);
     assert_int_equal(gaps.count, 2);
     test->pruned_below = 9000;
     restart(test, BLOCKS);
@@ -633,9 +634,9 @@ UNIT_TEST(time_away_is_a_gap_from_the_start_if_it_exceeds_two_hours, set_up, tea
         restart(test, 12);
         assert_int_equal(count_gaps(test, GAP_NO_DAEMON, nullptr), minutes == 121);
     }
-    assert_int_equal(ledger_read_gaps(test->node.store, COIN_AUX, 0, &gaps), FOUND_NO);
+    assert_int_equal(ledger_read_gaps(test->node.store, COIN_AUX, 0, 0, &gaps), FOUND_NO);
     late_read_after(&hanging, test->node.store, 0);
-    assert_int_equal(ledger_read_gaps(test->node.store, COIN_AUX, 0, &gaps), FOUND_LATER);
+    assert_int_equal(ledger_read_gaps(test->node.store, COIN_AUX, 0, 0, &gaps), FOUND_LATER);
     hanging_store_respond(&hanging, test->node.store);
 }
 
