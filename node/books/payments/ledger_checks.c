@@ -44,12 +44,15 @@ void ledger_set_tip(struct ledger *ledger, enum coin coin, const struct chain_qu
 // True if the daemon has to be asked about the block at this tip. The caller goes from the highest
 // block down. A reorganisation that replaces any mature block also replaces the highest one, so the
 // lower ones are checked only if they are marked as doubted.
-static bool is_due(const struct coin_book *book, const struct ledger_block *block,
+static bool is_due(const struct ledger *ledger, const struct ledger_block *block,
                    bool *has_met_mature)
 {
+    const struct coin_book *book = &ledger->books[block->coin];
     bool is_above = block->height > book->tip.height;
     bool is_open = !block->upkeep.is_settled;
-    if (block->state == BLOCK_MATURE) {
+    if (is_above && ledger_is_left_by_daemon(ledger, block)) {
+        is_open = true;
+    } else if (block->state == BLOCK_MATURE) {
         is_open = !is_above && (!*has_met_mature || block->upkeep.is_doubted);
         *has_met_mature |= is_open;
     } else if (block->state != BLOCK_IN_CHAIN && is_above) {
@@ -83,7 +86,7 @@ size_t ledger_questions(struct ledger *ledger, enum coin coin,
     for (size_t i = book->blocks.count; i > 0 && count < max && paying < PAYING_AT_ONCE; i--) {
         struct ledger_block *block = book->blocks.items[i - 1];
         struct block_upkeep *upkeep = &block->upkeep;
-        if (is_due(book, block, &has_met_mature)) {
+        if (is_due(ledger, block, &has_met_mature)) {
             questions[count++] = (struct chain_query_question){.height = block->height};
             upkeep->asked = book->serial;
             paying += upkeep->payments == PAYMENTS_CURRENT ? 0 : 1;
@@ -97,15 +100,15 @@ size_t ledger_questions(struct ledger *ledger, enum coin coin,
 }
 
 // `id` names the block that the daemon has at this height, and is nullptr if it has none.
-static enum block_state next_state(const struct ledger_block *block, const struct hash256 *id,
-                                   bool is_deep)
+static enum block_state next_state(const struct ledger *ledger, const struct ledger_block *block,
+                                   const struct hash256 *id, bool is_deep)
 {
     if (id != nullptr && hash_equal(id, &block->id))
         return is_deep || block->state == BLOCK_MATURE ? BLOCK_MATURE : BLOCK_IN_CHAIN;
-    // Only another block at the same height makes an orphan. A daemon whose chain ends below the
-    // block is catching up, reindexes, or has lost its last blocks.
+    // A daemon whose chain ends below the block is catching up, reindexes, or has lost its last
+    // blocks, unless the headers show that it has left the block's branch for a better one.
     if (id == nullptr)
-        return block->state;
+        return ledger_is_left_by_daemon(ledger, block) ? BLOCK_ORPHANED : block->state;
     // A block that the daemons have refused was never in the chain, so it is not called an orphan.
     return block_is_refused(block) && !block_is_paying(block) ? block->state : BLOCK_ORPHANED;
 }
@@ -136,7 +139,7 @@ static void check(struct ledger *ledger, struct ledger_block *block,
     bool is_deep =
         upkeep->asked == book->serial && answer->id != nullptr &&
         book->tip.height - block->height + 1 >= ledger_maturity(ledger, block->coin, block->height);
-    enum block_state next = next_state(block, answer->id, is_deep);
+    enum block_state next = next_state(ledger, block, answer->id, is_deep);
     upkeep->checked = upkeep->asked;
     upkeep->asked = 0;
     upkeep->is_doubted &= answer->id == nullptr;
