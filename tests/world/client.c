@@ -139,6 +139,12 @@ struct request *client_begin_get(struct client *client, const char *path)
     return send_request(client, &(struct visit_options){.method = HTTP_GET}, path);
 }
 
+struct request *client_begin_slow_get(struct client *client, const char *path)
+{
+    return send_request(client, &(struct visit_options){.method = HTTP_GET, .part_ms = SECOND},
+                        path);
+}
+
 bool request_is_answered(struct request *request)
 {
     return visit_answer(request->visit)->has_arrived;

@@ -42,6 +42,8 @@ struct answer client_get(struct client *client, const char *path);
 struct answer client_post(struct client *client, const char *path, const char *body);
 // The same as client_get in two steps: the request is sent without advancing.
 struct request *client_begin_get(struct client *client, const char *path);
+// As client_begin_get, on a line that needs a second for each part of a long answer.
+struct request *client_begin_slow_get(struct client *client, const char *path);
 bool request_is_answered(struct request *request);
 struct answer request_answer(struct request *request);
 // The client closes its connection.

@@ -16,6 +16,7 @@ struct visit_options {
     const char *fields[HTTP_FIELDS_COUNT]; // nullptr: absent; Host follows from the URL
     const void *body;
     size_t body_size;
+    int64_t part_ms; // the line needs this long for each part of a long answer
     // Called once, on the loop, when `result` is final or a stream has begun. May be nullptr, and
     // may free the visit.
     void (*answered)(void *context, struct visit *visit);

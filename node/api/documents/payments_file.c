@@ -34,28 +34,47 @@ struct file_page {
     size_t guests_count, guests_capacity;
 };
 
-// A script without an address has no rows.
-static void add_rows(const struct document_sources *sources, struct view_payee payee,
-                     const struct payment *payments, size_t count, struct payment_csv *file)
+// The greatest heights among the rows of a coin, and among the mature ones.
+struct row_heights {
+    int64_t all, mature;
+};
+
+static void raise_heights(struct row_heights *heights, struct row_heights to)
 {
+    heights->all = to.all > heights->all ? to.all : heights->all;
+    heights->mature = to.mature > heights->mature ? to.mature : heights->mature;
+}
+
+// A script without an address has no rows. Payments above `limit` count as not yet made, or as not
+// yet mature; nullptr: there is none. Returns the heights of the added rows.
+static struct row_heights add_rows(const struct document_sources *sources, struct view_payee payee,
+                                   const struct payment *payments, size_t count,
+                                   const struct row_heights *limit, struct payment_csv *file)
+{
+    struct row_heights added = {};
     struct payment_csv_row row;
     const int64_t now_s = wall_seconds(view_now(sources->view).wall);
     snprintf(row.coin, sizeof(row.coin), "%s", document_coin_label(sources, payee.coin));
     if (!address_encode(document_chain_params(sources, payee.coin), payee.script, row.address))
-        return;
+        return added;
     for (size_t i = 0; i < count; i++) {
         const struct view_payment paid =
             view_recorded_payment(sources->view, payee.coin, payee.script, &payments[i]);
+        if (limit != nullptr && paid.height > limit->all)
+            continue;
         row.time_s = paid.time_s;
         row.height = paid.height;
         row.amount_sats = paid.amount_sats;
         row.hash = paid.id;
         row.txid = paid.txid;
-        row.is_mature = view_is_mature(paid.maturity);
+        row.is_mature =
+            view_is_mature(paid.maturity) && (limit == nullptr || paid.height <= limit->mature);
         if (!row.is_mature && now_s + paid.maturity.spendable_in_s > file->mature_at_s)
             file->mature_at_s = now_s + paid.maturity.spendable_in_s;
         payment_csv_add(file, &row);
+        raise_heights(&added, (struct row_heights){row.height, row.is_mature ? row.height : 0});
     }
+    return added;
 }
 
 static void add_gap(void *file, const struct document_gap *gap)
@@ -123,7 +142,7 @@ static void read_address_page(const struct document_sources *sources, struct doc
         document_found(call, payment_walk_read(sources->store, &paid->walk, &page));
         paid->total = page.payments.count;
         add_rows(sources, (struct view_payee){paid->coin, &paid->script}, page.payments.items,
-                 paid->total, &out->file);
+                 paid->total, nullptr, &out->file);
         payment_page_clear(&page);
         if (!paid->walk.is_done)
             break;
@@ -207,7 +226,8 @@ static void add_miners(const struct document_sources *sources, struct document_c
         if (walk->filter != nullptr && !payee.is_known_here)
             note_login(sources, payee.payee, file);
         else if (!is_guest || !out->omits_guests)
-            add_rows(sources, payee.payee, &page.payments.items[run->first], run->count, file);
+            add_rows(sources, payee.payee, &page.payments.items[run->first], run->count, nullptr,
+                     file);
     }
     payment_page_clear(&page);
 }
@@ -300,9 +320,13 @@ static void read_miners_page(const struct document_sources *sources, struct docu
     page->scope = scope_of(sources, call, walk.filter == nullptr);
     add_miners(sources, call, &walk, page);
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
-        if (document_coins_has(sources, coin))
-            document_each_gap(sources, coin, &period, after->is_given ? add_later_gap : add_gap,
-                              &page->file);
+        struct payment_csv_note note;
+        if (!document_coins_has(sources, coin))
+            continue;
+        document_each_gap(sources, coin, &period, after->is_given ? add_later_gap : add_gap,
+                          &page->file);
+        if (!after->is_given && document_write_vouched(sources, coin, &period, &note))
+            add_note(&page->file, &note);
     }
     if (walk.filter != nullptr && !after->is_given)
         document_note_forgotten(sources, call, &period, &page->file);
@@ -401,7 +425,15 @@ const struct document payment_rows_document = {
 
 // The finished file. Its notes depend on all rows, and an answer begins with them or their number.
 // A first pass therefore finds the notes, and keeps the text only if that is short. Otherwise a
-// second pass writes the parts.
+// second pass writes the parts. That can take minutes, so it writes the file as of the first pass:
+// with its gaps, and without the payments that have come or matured since.
+
+struct first_pass {
+    bool has_ended;
+    struct row_heights heights[COINS_RECORDED_MAX];
+    struct payment_csv address_notes; // has no rows
+    size_t damaged_count;             // gaps of GAP_DAMAGED
+};
 
 struct file_pass {
     struct payment_csv file;
@@ -409,7 +441,13 @@ struct file_pass {
     struct buffer kept;
     size_t dropped_size;
     const char *text; // `kept` with a terminating zero
+    struct first_pass first;
 };
+
+static void refuse_change(struct document_call *call)
+{
+    document_fail(call, 409, nullptr, "the records have changed: try again");
+}
 
 static void read_price(const struct document_sources *sources, struct document_call *call,
                        const char *parameter, enum coin coin, struct payment_csv *file)
@@ -446,13 +484,45 @@ static bool read_prices(const struct document_sources *sources, struct document_
     return call->status == 200;
 }
 
-static void clear_pass(void *state)
+// Keeps only what the second pass needs of the first.
+static void end_pass(struct file_pass *pass)
 {
-    struct file_pass *pass = state;
+    const struct first_pass first = pass->first;
     payment_csv_clear(&pass->file);
     view_payments_clear(&pass->payments.paid);
     buffer_clear(&pass->kept);
     memset(pass, 0, sizeof(*pass));
+    pass->first = first;
+    pass->first.has_ended = true;
+}
+
+static void clear_pass(void *state)
+{
+    struct file_pass *pass = state;
+    end_pass(pass);
+    payment_csv_clear(&pass->first.address_notes);
+}
+
+static void count_damaged(void *count, const struct document_gap *gap)
+{
+    *(size_t *)count += strcmp(gap->cause, gap_cause_word(GAP_DAMAGED)) == 0 ? 1 : 0;
+}
+
+// Of the gaps that have begun since the first pass, only damage can have cost this file a row.
+static void add_pass_notes(const struct document_sources *sources, struct document_call *call,
+                           struct file_pass *pass)
+{
+    struct first_pass *first = &pass->first;
+    size_t damaged_count = 0;
+    document_payments_each_gap(sources, &pass->payments, count_damaged, &damaged_count);
+    if (!first->has_ended) {
+        first->damaged_count = damaged_count;
+        add_address_notes(sources, &pass->payments, true, &first->address_notes);
+    }
+    if (damaged_count > first->damaged_count)
+        refuse_change(call);
+    for (size_t i = 0; i < first->address_notes.notes_count; i++)
+        add_note(&pass->file, &first->address_notes.notes[i]);
 }
 
 static bool begin_pass(const struct document_sources *sources, struct document_call *call,
@@ -479,11 +549,14 @@ static struct file_pass *write_batch(const struct document_sources *sources,
     if ((!pass->payments.has_begun && !begin_pass(sources, call, pass)) ||
         !document_found(call, view_payments_next(sources->view, paid)))
         return nullptr;
-    for (const struct view_paid *at = paid->payees; at < paid->payees + paid->count; at++)
-        add_rows(sources, (struct view_payee){at->coin, &at->script}, at->list.items, at->ready,
-                 &pass->file);
+    for (const struct view_paid *at = paid->payees; at < paid->payees + paid->count; at++) {
+        struct row_heights *heights = &pass->first.heights[at->coin];
+        raise_heights(heights,
+                      add_rows(sources, (struct view_payee){at->coin, &at->script}, at->list.items,
+                               at->ready, pass->first.has_ended ? heights : nullptr, &pass->file));
+    }
     if (paid->is_done)
-        add_address_notes(sources, &pass->payments, true, &pass->file);
+        add_pass_notes(sources, call, pass);
     (paid->is_done ? payment_csv_write : payment_csv_write_rows)(&pass->file, &pass->kept);
     return pass;
 }
@@ -530,18 +603,18 @@ static void continue_json(const struct buffer *text, bool is_last, struct buffer
     write_text(out, is_last ? "\"}" : "");
 }
 
-// The answer breaks off if it has announced too few notes, as after damage to the store.
+// The answer breaks off if it has announced too few notes, as when older payments have been read.
 static void write_part(const struct document_sources *sources, struct document_call *call,
                        struct buffer *out)
 {
     struct file_pass *pass = call->progress->state;
     if (pass->payments.paid.is_done)
-        clear_pass(pass);
-    if (write_batch(sources, call) == nullptr)
+        end_pass(pass);
+    if (write_batch(sources, call) == nullptr || call->status != 200)
         return;
     call->has_parts = !pass->payments.paid.is_done;
     if (pass->file.notes_count > call->notes_count)
-        document_fail(call, 409, nullptr, "the records have changed: try again");
+        refuse_change(call);
     else if (call->document->write_csv != nullptr)
         write_bytes(out, pass->kept.data, pass->kept.size);
     else

@@ -18,6 +18,7 @@ bool http_server_is_secure(const struct http_server *server);
 void visit_reply(struct visit *visit, const struct http_reply *reply);
 void visit_stream(struct visit *visit, const struct http_message *message);
 void visit_hang_up(struct visit *visit);
+int64_t visit_part_ms(const struct visit *visit);
 // For http_client.c: true once the server has received the request.
 bool visit_is_connected(const struct visit *visit);
 bool visit_has_route(const struct visit *visit);

@@ -8,7 +8,7 @@
 
 #define HELD_MS 20000
 
-enum served_state { WAITING, HELD, STREAMING };
+enum served_state { WAITING, HELD, SENDING_PART, STREAMING };
 
 struct served_request {
     TAILQ_ENTRY(served_request) link;
@@ -83,6 +83,12 @@ static void on_timer(void *context, struct now)
 {
     struct served_request *served = context;
     struct http_server *server = served->server;
+    if (served->state == SENDING_PART && served->visit != nullptr) {
+        served->state = HELD;
+        timer_start_in(served->timer, server->options.held_ms);
+        server->options.part_sent(server->options.context, served->request.ticket, true);
+        return;
+    }
     if (served->state == HELD && server->options.abandoned != nullptr)
         server->options.abandoned(server->options.context, served->request.ticket);
     if (served->state != WAITING || served->visit == nullptr) {
@@ -166,6 +172,9 @@ void http_server_send_part(struct http_server *server, uint64_t ticket, struct h
         whole.has_parts = served->first.has_parts = false;
         whole.body = http_body_new(served->parts.data, served->parts.size);
         http_server_answer(server, ticket, &whole);
+    } else if (goes_on && visit_part_ms(served->visit) > 0) {
+        served->state = SENDING_PART;
+        timer_start_in(served->timer, visit_part_ms(served->visit));
     } else if (goes_on || served == nullptr) {
         server->options.part_sent(server->options.context, ticket, goes_on);
     } else {

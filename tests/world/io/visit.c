@@ -112,8 +112,8 @@ struct visit *visit_begin(struct net_loop *loop, const struct visit_options *opt
     struct visit *visit = memory_new(1, sizeof(*visit));
     struct http_request *request = &visit->request;
     visit->loop = loop;
-    visit->options =
-        (struct visit_options){.answered = options->answered, .context = options->context};
+    visit->options = (struct visit_options){
+        .part_ms = options->part_ms, .answered = options->answered, .context = options->context};
     make_room(visit, options);
     for (size_t i = 0; i < HTTP_FIELDS_COUNT; i++) {
         const char *field = options->fields[i] == nullptr ? "" : options->fields[i];
@@ -194,4 +194,9 @@ void visit_free(struct visit *visit)
 bool visit_has_route(const struct visit *visit)
 {
     return route_is_open(&visit->route);
+}
+
+int64_t visit_part_ms(const struct visit *visit)
+{
+    return visit->options.part_ms;
 }

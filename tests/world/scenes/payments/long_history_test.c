@@ -63,6 +63,32 @@ WORLD_TEST(file_in_parts_equals_that_of_the_command_also_with_late_reads)
     assert_string_equal(text_at(both, "notes.0.text"), text_at(notes, "notes.0.text"));
 }
 
+// Either event would add a note: the first that a payment is immature, the second a gap.
+WORLD_TEST(download_is_the_file_as_of_its_beginning_despite_a_payment_or_an_outage)
+{
+    const struct scene scene = begin_with_payments(world, HISTORY);
+    struct rig *rig = rig_start(scene.node, "ana");
+    const char *path =
+        world_text(world, "addresses/%s/payments.csv?format=koinly", rig_address(rig));
+    for (int is_outage = 0; is_outage < 2; is_outage++) {
+        world_advance(world, 10 * SECOND);
+        const struct answer before = get(&scene, ".csv?format=koinly");
+        struct request *request = client_begin_slow_get(client_new(scene.node, "visitor"), path);
+        world_advance(world, SECOND);
+        if (is_outage)
+            coin_daemon_stop(scene.daemon);
+        else
+            rig_submit(rig, SHARE_BLOCK);
+        world_advance(world, 8 * SECOND);
+        assert_true(get(&scene, ".csv?format=koinly").reply.notes_count > before.reply.notes_count);
+        assert_false(request_is_answered(request));
+        const struct answer slow = request_answer(request);
+        assert_int_equal(slow.status, 200);
+        assert_int_equal(slow.reply.notes_count, before.reply.notes_count);
+        assert_string_equal(slow.text, before.text);
+    }
+}
+
 WORLD_TEST(pages_and_sums_follow_the_times_of_blocks)
 {
     const struct scene scene = begin_with_payments(world, 2000);
