@@ -104,13 +104,13 @@ add_story(late 4 6fbfffffffe00000000)
 #   plan.c: find_stop without REASON_BEHIND
 # An outdated daemon gives jobs for the pool.
 #   plan.c: is_forked ignores is_outdated
-add_story(main_rules 4 300000000000000 --main-rules)
+add_story(main_rules 4 20000300000000000000 --main-rules)
 # A node whose peers get none of its links goes on minting.
 #   plan.c: find_solo_reason without REASON_APART
 add_story(narrow_line 15300002 0 --narrow-line)
 # A node without peers goes on minting on the tip of a daemon that has paused.
 #   plan.c: find_solo_reason without REASON_STILL
-add_story(pause 15301027 fffeffffffe00000000 --main-rules)
+add_story(pause 15301027 2fffeffffffe00000000 --main-rules)
 # A daemon that hangs is taken as a witness that a peer's block was not delivered.
 #   ledger_losses.c: observe_wait ignores is_daemon_slow
 add_story(hung_witness 15310078 c010000ff466024060 --narrow-line)
@@ -130,7 +130,7 @@ add_story(knots 13910018 0 --main-rules)
 #   pool_connection.c: reduce_options ignores has_aux_jobs
 #   pool_logins.c: pool_logins_set_rivals does not call restore_aux_address
 #   finders/upstream.c: find_missing_aux finds nothing
-add_story(dogecoin_logins 13910030 8000000000000000000 --main-rules)
+add_story(dogecoin_logins 13910030 28000000000000000000 --main-rules)
 # A node finds links on the tip of a daemon that is behind.
 #   plan.c: find_solo_reason without REASON_BEHIND
 add_story(46 46 6f0001bfffe60024628)
@@ -206,6 +206,10 @@ add_story(damage 71 6ffe1fffffe00000018 --store damaged)
 # A repair reads no block again, although only the daemon has the lost payments.
 #   ledger_repair.c: renew_book without ledger_add_gap
 add_story(read_again 16 6c8200003fe62064200 --store outdated)
+# The tax file has a stranger's Dogecoin, or leaves it out without a note.
+#   books.c: note_share calls pair_book_add_foreign instead of pair_book_add_own
+#   pair_book_read.c: pair_book_each_left_out does not call list_foreign
+add_story(stranger 15400031 1ffffffffffe00000000 --main-rules)
 # A backup on a full disk lacks the newest shares.
 #   store/lmdb.c: lmdb_copy passes nullptr for `first`
 add_story(117 117 ${by_seed})

@@ -153,6 +153,12 @@ static int64_t count_accepted_newcomers(const struct subject *subject)
     return count;
 }
 
+static int64_t is_stranger_paid(const struct subject *subject)
+{
+    return subject->stage->stranger.block != nullptr &&
+           subject->site->settings.has_daemon[COIN_AUX];
+}
+
 static int64_t knows_new_address(const struct subject *subject)
 {
     return subject->has_begun &&
@@ -260,6 +266,7 @@ static const struct {
     [OLD_MINER_LACKS_DOGECOIN] = {"an old miner lacks Dogecoin", .alert = "no_aux_address"},
     [FALL_BACK_REFUSES_DOGECOIN] = {"a fall-back pool refuses Dogecoin",
                                     .read = has_login_without_aux},
+    [STRANGER_NAMES_ADDRESS] = {"a stranger names an address", .read = is_stranger_paid},
     [DISK_IS_SLOW] = {"a slow disk", .read = has_slow_commit},
     [FALL_BACK_TAKES_NO_SHARES] = {"a fall-back pool takes no shares", .read = count_suspensions},
 };

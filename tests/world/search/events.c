@@ -13,6 +13,7 @@
 #include "tests/world/search/main_rules.h"
 #include "tests/world/search/pruning.h"
 #include "tests/world/search/rest.h"
+#include "tests/world/search/stranger.h"
 
 enum {
     RELOAD_DAEMON,
@@ -737,6 +738,12 @@ static const struct event_type types[PLAN_EVENT_KINDS] = {
                                     .begin = refuse_dogecoin,
                                     .end = refuse_dogecoin,
                                     .ways = {"refuses logins with doge="}},
+    [STRANGER_NAMES_ADDRESS] = {.part = PART_DEVICE,
+                                .lasts_max_ms = 10 * MINUTE,
+                                .begin = stranger_begin,
+                                .each_step = stranger_step,
+                                .end = stranger_end,
+                                .ways = {"is named with a stranger's Dogecoin address"}},
     [GUESTS_IDLE] = {.weight = 1,
                      .lasts_max_ms = 20 * MINUTE,
                      .each_step = send_guests,

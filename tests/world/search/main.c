@@ -36,7 +36,8 @@ static const struct option options[] = {
     {"main-rules", OPTION_FLAG, offsetof(struct wishes, has_main_rules), 0, 0, nullptr, nullptr,
      nullptr,
      "Full nodes are judged as on a main network. One stalls for long, one is outdated, and one "
-     "may be a Knots that has left Bitcoin. On Litecoin, logins lack a Dogecoin address."},
+     "may be a Knots that has left Bitcoin. On Litecoin, logins lack a Dogecoin address, and a "
+     "stranger names its own."},
     {"narrow-line", OPTION_FLAG, offsetof(struct wishes, has_narrow_line), 0, 0, nullptr, nullptr,
      nullptr, "Stories in a private pool, in which one node's line drops large packets."},
     {"doubtful-pools", OPTION_FLAG, offsetof(struct wishes, has_doubtful_pools), 0, 0, nullptr,

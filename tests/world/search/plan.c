@@ -617,6 +617,18 @@ static void draw_doubtful_pools(struct seeded *rng, struct plan *plan, unsigned 
     }
 }
 
+// Only a node that reads Dogecoin's chain learns of the stranger's block, so one is preferred.
+static void draw_stranger(struct seeded *rng, struct plan *plan, unsigned sites)
+{
+    struct plan_event event = draw_condition(rng, plan, STRANGER_NAMES_ADDRESS, sites);
+    for (unsigned i = 0; i < sites && !plan->sites[event.site].settings.has_daemon[COIN_AUX]; i++)
+        event.site = (event.site + 1) % sites;
+    if (!plan->sites[event.site].devices[event.part].is_present)
+        event.part = (event.part + 1) % PLAN_DEVICES_MAX;
+    event.is_present = plan->sites[event.site].devices[event.part].is_present;
+    plan->events[PLAN_SLOT_STRANGER] = event;
+}
+
 // The draws for one kind of story that come after all others; see plan.h.
 static void draw_last(struct seeded *rng, struct plan *plan, const struct plan_origin *origin,
                       unsigned sites)
@@ -636,6 +648,8 @@ static void draw_last(struct seeded *rng, struct plan *plan, const struct plan_o
         draw_narrow_line(rng, plan, sites);
     if (origin->has_doubtful_pools)
         draw_doubtful_pools(rng, plan, sites);
+    if (plan->has_main_rules && plan->coin == PLAN_LITECOIN)
+        draw_stranger(rng, plan, sites);
 }
 
 // This draws nothing, so that the other stories stay as they are. But no cut leaves it out: check

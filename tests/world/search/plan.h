@@ -35,6 +35,7 @@ enum plan_slot {
     PLAN_SLOT_SYNC,
     PLAN_SLOT_SLOW_DISK,
     PLAN_SLOT_LOST_SHARES,
+    PLAN_SLOT_STRANGER,
     PLAN_EVENTS_MAX,
     PLAN_SLOT_CRAWL = PLAN_SLOT_LOST_SHARES // Litecoin has no real devices
 };
@@ -155,6 +156,7 @@ enum plan_event_kind {
     OLD_MINER_LACKS_DOGECOIN,
     FALL_BACK_REFUSES_DOGECOIN,
     LINE_IS_NARROW,
+    STRANGER_NAMES_ADDRESS,
     PLAN_EVENT_KINDS
 };
 

@@ -52,6 +52,12 @@ static int64_t paid_to_site(const struct stage *stage, const struct site *site, 
             sats += coin_daemon_paid_by(site->daemons[coin], block,
                                         judge_address(&stage->devices[i], coin));
     }
+    // tax-files.md, "Dogecoin addresses": a stranger counts until the node has an own share.
+    const struct device *victim = stage->stranger.victim;
+    if (coin == COIN_AUX && victim != nullptr && victim->site == site &&
+        (victim->known_ms == 0 || stage_now(stage) - victim->known_ms < ANNOUNCE_MS))
+        sats +=
+            coin_daemon_paid_by(site->daemons[coin], block, rig_aux_address(stage->stranger.rig));
     return sats;
 }
 

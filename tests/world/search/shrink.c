@@ -26,8 +26,9 @@ enum site_cut {
 #define CUT_HABITS      (CUT_RETARGET + 2)
 #define CUT_GRAINS      (CUT_HABITS + 1)
 #define CUT_SYNC        (CUT_GRAINS + 1) // the further events follow it
-#define CUT_FIRMWARE    (CUT_SYNC + PLAN_EVENTS_MAX - PLAN_SLOT_SYNC)
-#define CUTS_COUNT      (CUT_FIRMWARE + 1)
+#define CUT_FIRMWARE    (CUT_SYNC + PLAN_SLOT_STRANGER - PLAN_SLOT_SYNC)
+#define CUT_STRANGER    (CUT_FIRMWARE + 1)
+#define CUTS_COUNT      (CUT_STRANGER + 1)
 #define GROUP           4
 static_assert(CUTS_COUNT <= 128, "a set of cuts is one number");
 
@@ -98,6 +99,8 @@ static bool cut_firmware(struct plan *plan)
 
 static bool apply_cut(struct plan *plan, unsigned cut)
 {
+    if (cut == CUT_STRANGER)
+        return clear_flag(&plan->events[PLAN_SLOT_STRANGER].is_present);
     if (cut == CUT_FIRMWARE)
         return cut_firmware(plan);
     if (cut >= CUT_SYNC)
