@@ -414,6 +414,7 @@ void node_stop(struct node *node)
     node->stop_at_once_from = mono_after(now.mono, STOP_AGAIN_MS);
     log_plain(core->log, LOG_INFO, "node", "stopping, asking miners to reconnect");
     upgrade_close(&node->upgrade);
+    notify_stop(node->notify);
     mining_stop(&node->mining);
     document_queue_stop(node->queue);
     node->stop_timer = net_timer_new(core->loop, on_stop_timer, core->loop);

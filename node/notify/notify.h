@@ -3,7 +3,8 @@
 //
 //   kinds           the table of what can be reported, with the texts
 //   detectors       find events, in the answers of node/view
-//   paid_marks      remember the blocks whose payments were reported
+//   paid_marks      remember the blocks whose finds and payments were reported
+//   state           stores what the detectors have reported
 //   compose, draft  make the message of an event for each audience
 //   history         keeps the latest messages for the dashboard
 //   outbox          keeps and repeats messages, also over a restart
@@ -30,6 +31,9 @@ struct notify;
 // All pointers are borrowed. nullptr if the system lacks resources, or if the store cannot be read.
 struct notify *notify_new(const struct notify_options *options, struct error *error);
 void notify_free(struct notify *notify); // nullptr is allowed
+// Call it when the node begins to stop, before it disconnects its miners. The next start may be in
+// another pool, so collected news becomes messages now, and the workers to await are saved.
+void notify_stop(struct notify *notify);
 // Applies the keys `notify`, `notify-program` and `notify-away`. config stays borrowed, for the
 // dashboard's address, the node's name and the secret of topics.
 void notify_configure(struct notify *notify, const struct config *config);

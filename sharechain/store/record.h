@@ -77,13 +77,15 @@ enum record_kind {
     RECORD_EARLIER_GAPS,    // books/payments/earlier_gaps.c
     RECORD_EARLIER_SPARE,   // books/payments/earlier_gaps.c
     RECORD_NOTIFY_SECRET,   // notify/notify.c
-    RECORD_NOTIFY_STATE,    // notify/notify.c
+    RECORD_NOTIFY_STATE,    // notify/state.h
+    RECORD_NOTIFY_WATCH,    // notify/state.h
     RECORD_NOTIFY_FAILURES, // notify/notify.c
     RECORD_NOTIFY_RECEIVER, // notify/notify.c
     RECORD_NOTIFY_ROSTER,   // notify/receivers/roster.c
     RECORD_NOTIFY_OUTBOX,   // notify/receivers/outbox.c
     RECORD_NOTIFY_HISTORY,  // notify/messages/history.c
     RECORD_NOTIFY_PAID,     // notify/detectors/paid_marks.c
+    RECORD_NOTIFY_FOUND,    // notify/detectors/paid_marks.c
     RECORD_RESTORED,        // io/data_store.c
     RECORD_FORGOTTEN,       // books/payments/forgotten.c
     RECORD_EFFICIENCY,      // books/efficiency.c

@@ -17,7 +17,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct hash256 id = {};
     record_put(store, RECORD_NOTIFY_PAID, (struct bytes_view){(const uint8_t *)chain.name, 1},
                (struct bytes_view){data, size});
-    bool is_loaded = paid_marks_load(marks, store, &chain);
+    bool is_loaded = paid_marks_load(marks, store, RECORD_NOTIFY_PAID, &chain);
     assert(is_loaded && marks->count <= PAID_MARKS_MAX);
     for (size_t i = 0; i < marks->count; i++) {
         memcpy(id.bytes, marks->items[i].id, sizeof(marks->items[i].id));

@@ -55,6 +55,12 @@ bool detectors_look(struct detectors *detectors, const struct look *look)
     return !detectors->is_looking;
 }
 
+void detectors_stop(struct detectors *detectors, const struct look *look)
+{
+    detector_workers_stop(detectors->workers, look);
+    detector_money_flush(detectors->money, look);
+}
+
 static bool has_changed(struct detectors *detectors)
 {
     detectors->has_changed |= detector_workers_has_changed(detectors->workers);
@@ -97,6 +103,17 @@ void detectors_load(struct detectors *detectors, const void *record, size_t size
     detectors->has_changed |= is_restored;
     if (codec_has_more(&codec))
         detector_money_open_fields(&codec, detectors->money);
+}
+
+void detectors_change_pool(struct detectors *detectors, struct now now)
+{
+    detector_workers_change_pool(detectors->workers, now);
+    detector_money_change_pool(detectors->money);
+}
+
+struct paid_marks *detectors_finds(struct detectors *detectors, enum coin coin)
+{
+    return detector_money_finds(detectors->money, coin);
 }
 
 struct paid_marks *detectors_marks(struct detectors *detectors, enum coin coin)

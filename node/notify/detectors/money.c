@@ -9,6 +9,7 @@
 #include "node/view/work/borrowing.h"
 #include "node/view/money/earnings.h"
 #include "node/view/money/news.h"
+#include "node/view/money/payments.h"
 #include "node/view/miners/workers.h"
 
 #define DAY_S        86400
@@ -36,9 +37,13 @@ struct facts {
 
 // Up to where the blocks of a coin are reported.
 struct coin_progress {
-    bool has_begun;
-    struct paid_marks paid;
+    bool has_begun; // with payments, which need the daemon's tip; finds do not wait for that
+    struct paid_marks paid, found;
+    // The finds up to this number are decided. Numbers differ between stores, so the marks decide
+    // what is news, and each process begins at 0. The saved number only replaces missing marks.
     uint64_t block_number;
+    bool has_read_finds;
+    int64_t first_find_height; // of the first find that this process has reported; 0: none
     struct mono_time payments_from, blocks_from;
     // This mark is not saved. The payments that a restart skips are reported once confirmed.
     bool is_borrowing;
@@ -253,9 +258,9 @@ static void look_for_unconfirmed(struct money_check *check, enum coin coin)
     notify(check, &check->unconfirmed, "unconfirmed_payment");
 }
 
-// Sets the height and block number from which this coin is reported; earlier events are skipped. A
-// borrowed auxiliary chain starts at height 0, because only the lender vouches for its height. So
-// all payments that the first daemon of that chain finds are reported.
+// Sets the height from which payments are reported; earlier ones are skipped. A borrowed auxiliary
+// chain starts at height 0, because only the lender vouches for its height. So all payments that
+// the first daemon of that chain finds are reported.
 static void begin(struct money_check *check, enum coin coin)
 {
     struct coin_progress *progress = &check->detector->progress[coin];
@@ -265,19 +270,63 @@ static void begin(struct money_check *check, enum coin coin)
         height = coin == COIN_AUX ? 0 : progress->unconfirmed_mark;
     if (height < 0)
         return;
+    if (progress->first_find_height > 0 && progress->first_find_height <= height)
+        height = progress->first_find_height - 1;
     if (!progress->paid.has_begun) // else the marks come from an earlier pool
         paid_marks_begin(&progress->paid, height);
-    progress->block_number = view_each_new_block(view, coin, UINT64_MAX, see_news, check);
     progress->has_begun = check->detector->has_changed = true;
+}
+
+static void mark_find(void *context, const struct view_news *block)
+{
+    const struct money_check *check = context;
+    paid_marks_add(&check->detector->progress[check->coin].found, block->height, &block->id,
+                   check->look->now.wall);
+}
+
+static void unmark_find(void *context, const struct view_news *block)
+{
+    const struct money_check *check = context;
+    paid_marks_remove(&check->detector->progress[check->coin].found, block->height, &block->id);
+}
+
+// Without marks, the finds from before the first look are history, except for those that the saved
+// number shows to be unreported.
+static void begin_finds(struct money_check *check, enum coin coin)
+{
+    struct coin_progress *progress = &check->detector->progress[coin];
+    if (!progress->found.has_begun) {
+        paid_marks_begin(&progress->found, 0);
+        view_each_find(check->look->view, coin, 0, mark_find, check);
+        if (progress->has_begun)
+            view_each_find(check->look->view, coin, progress->block_number, unmark_find, check);
+    }
+    progress->block_number = 0;
+    progress->has_read_finds = true;
+}
+
+static void see_block(void *context, const struct view_news *block)
+{
+    const struct money_check *check = context;
+    struct coin_progress *progress = &check->detector->progress[check->coin];
+    if (block->height <= progress->found.history_height ||
+        paid_marks_find(&progress->found, block->height, &block->id) != nullptr)
+        return;
+    if (progress->first_find_height == 0)
+        progress->first_find_height = block->height;
+    mark_find(context, block);
+    see_news(context, block);
 }
 
 static void look_for_blocks(struct money_check *check, enum coin coin)
 {
     struct coin_progress *progress = &check->detector->progress[coin];
+    if (!progress->has_read_finds)
+        begin_finds(check, coin);
     if (!mono_is_due(progress->blocks_from, check->look->now))
         return;
     uint64_t number =
-        view_each_new_block(check->look->view, coin, progress->block_number, see_news, check);
+        view_each_new_block(check->look->view, coin, progress->block_number, see_block, check);
     if (number != progress->block_number)
         check->detector->has_changed = true;
     progress->block_number = number;
@@ -401,35 +450,63 @@ static void look_for_summary(struct money_check *check, int64_t zone_s)
     notify(check, &check->facts, "summary");
 }
 
+static void look_at_coin(struct money_check *check, enum coin coin)
+{
+    check->coin = coin;
+    follow_finds(check, coin);
+    look_for_losses(check, coin);
+    look_for_unconfirmed(check, coin);
+    look_for_blocks(check, coin);
+    if (check->detector->progress[coin].has_begun)
+        look_for_payments(check, coin);
+    else
+        begin(check, coin);
+}
+
 void detector_money_look(struct detector_money *detector, const struct look *look, int64_t zone_s)
 {
     struct money_check check = {.detector = detector, .look = look};
     detector->look++;
-    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
-        check.coin = coin;
-        follow_finds(&check, coin);
-        look_for_losses(&check, coin);
-        look_for_unconfirmed(&check, coin);
-        if (!detector->progress[coin].has_begun) {
-            begin(&check, coin);
-            continue;
-        }
-        look_for_blocks(&check, coin);
-        look_for_payments(&check, coin);
-    }
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
+        look_at_coin(&check, coin);
     view_each_address(look->view, look->now, see_best, &check);
     double difficulty = view_network_difficulty(look->view);
     for (size_t i = 0; i < check.facts.count; i++)
         check.facts.items[i].usual = difficulty;
     notify(&check, &check.facts, "best_share");
     look_for_summary(&check, zone_s);
-    // Remove addresses that the node has forgotten: strangers can invent any number.
+    // Remove addresses that the node has forgotten: strangers can invent any number. The sums of
+    // an earlier pool's miner wait for its return.
     size_t cursor = 0;
     const struct payee_day *payee;
     while ((payee = map_next(detector->payees, &cursor)) != nullptr) {
-        if (payee->look != detector->look)
+        if (payee->look != detector->look &&
+            (payee->payments == 0 || !view_mines_here(look->view, &payee->payout)))
             free(map_remove(detector->payees, &payee->key));
     }
+}
+
+void detector_money_flush(struct detector_money *detector, const struct look *look)
+{
+    struct money_check check = {.detector = detector, .look = look};
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        struct coin_progress *progress = &detector->progress[coin];
+        progress->blocks_from = progress->payments_from = look->now.mono;
+        progress->unconfirmed_from = progress->losses_from = look->now.mono;
+        look_at_coin(&check, coin);
+    }
+}
+
+// The next store numbers the finds differently.
+void detector_money_change_pool(struct detector_money *detector)
+{
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
+        detector->progress[coin].open.has_begun = false;
+}
+
+struct paid_marks *detector_money_finds(struct detector_money *detector, enum coin coin)
+{
+    return &detector->progress[coin].found;
 }
 
 struct paid_marks *detector_money_marks(struct detector_money *detector, enum coin coin)

@@ -1,5 +1,6 @@
 // Reports found blocks, payments, new best shares, and a summary once a day. Events from before the
-// first look are not reported. After a restart, reporting continues where it stopped.
+// first look are not reported. After a restart or a change of pool, reporting continues where it
+// stopped.
 #ifndef SHOAL_NODE_NOTIFY_DETECTORS_MONEY_H
 #define SHOAL_NODE_NOTIFY_DETECTORS_MONEY_H
 
@@ -17,6 +18,12 @@ struct detector_money *detector_money_new(const struct env *env, notify_happened
 void detector_money_free(struct detector_money *detector);
 // zone_s is the offset of the local time zone, which decides when the summary is due.
 void detector_money_look(struct detector_money *detector, const struct look *look, int64_t zone_s);
+// Reports the blocks, payments and losses that have waited for the end of a pause.
+void detector_money_flush(struct detector_money *detector, const struct look *look);
+// Call it after loading a record that was written in another pool.
+void detector_money_change_pool(struct detector_money *detector);
+// Returns the marks of reported finds.
+struct paid_marks *detector_money_finds(struct detector_money *detector, enum coin coin);
 // Returns the marks of reported payments. Load their separate record before detector_money_load.
 struct paid_marks *detector_money_marks(struct detector_money *detector, enum coin coin);
 bool detector_money_has_changed(struct detector_money *detector);

@@ -1,4 +1,5 @@
-// RECORD_NOTIFY_PAID has the name of the chain as its key, and marks_fields as its value.
+// RECORD_NOTIFY_PAID and RECORD_NOTIFY_FOUND have the name of the chain as their key, and
+// marks_fields as their value.
 #include "node/notify/detectors/paid_marks.h"
 #include <assert.h>
 #include <string.h>
@@ -117,11 +118,11 @@ static struct bytes_view key_of(const struct chain_params *chain)
     return (struct bytes_view){(const uint8_t *)chain->name, strlen(chain->name)};
 }
 
-bool paid_marks_load(struct paid_marks *marks, struct store *store,
+bool paid_marks_load(struct paid_marks *marks, struct store *store, enum record_kind kind,
                      const struct chain_params *chain)
 {
     struct buffer saved = buffer_init(SIZE_MAX);
-    enum found found = record_get(store, RECORD_NOTIFY_PAID, key_of(chain), &saved);
+    enum found found = record_get(store, kind, key_of(chain), &saved);
     if (found == FOUND_YES) {
         struct codec codec = codec_reader(CODEC_PACKED, saved.data, saved.size);
         marks_fields(&codec, marks);
@@ -132,7 +133,7 @@ bool paid_marks_load(struct paid_marks *marks, struct store *store,
     return found != FOUND_LATER;
 }
 
-void paid_marks_save(struct paid_marks *marks, struct store *store,
+void paid_marks_save(struct paid_marks *marks, struct store *store, enum record_kind kind,
                      const struct chain_params *chain)
 {
     if (!marks->has_changed)
@@ -140,7 +141,7 @@ void paid_marks_save(struct paid_marks *marks, struct store *store,
     struct buffer out = buffer_init(SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &out);
     marks_fields(&codec, marks);
-    record_put(store, RECORD_NOTIFY_PAID, key_of(chain), buffer_view(&out));
+    record_put(store, kind, key_of(chain), buffer_view(&out));
     buffer_clear(&out);
     marks->has_changed = false;
 }

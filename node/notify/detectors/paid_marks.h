@@ -8,6 +8,9 @@
 //   in doubt  The node may have reported it between a backup and its restore: it has no mark, or
 //             its message still waited in the backup. It goes into a summary.
 //   news      Any other.
+//
+// A second set of marks per chain has the blocks found here that were reported. None of these is
+// ever in doubt.
 #ifndef SHOAL_NODE_NOTIFY_DETECTORS_PAID_MARKS_H
 #define SHOAL_NODE_NOTIFY_DETECTORS_PAID_MARKS_H
 
@@ -55,11 +58,11 @@ void paid_marks_doubt_up_to(struct paid_marks *marks, int64_t height);
 // Marks as in doubt the blocks whose messages have this time. False if there is none.
 bool paid_marks_doubt_messages(struct paid_marks *marks, struct wall_time at);
 
-// False if the store cannot be read.
-bool paid_marks_load(struct paid_marks *marks, struct store *store,
+// `kind` is RECORD_NOTIFY_PAID or RECORD_NOTIFY_FOUND. False if the store cannot be read.
+bool paid_marks_load(struct paid_marks *marks, struct store *store, enum record_kind kind,
                      const struct chain_params *chain);
 // Writes only after a change.
-void paid_marks_save(struct paid_marks *marks, struct store *store,
+void paid_marks_save(struct paid_marks *marks, struct store *store, enum record_kind kind,
                      const struct chain_params *chain);
 
 #endif

@@ -135,7 +135,16 @@ static void report_group(struct detector_workers *detector)
 // Removes a worker without trouble or device, or one that the node has forgotten.
 static void drop_quiet(struct detector_workers *detector, struct watched *watched)
 {
-    bool is_quiet = watched_device(watched)->address.family == IP_NONE;
+    const struct look *look = &detector->look;
+    if (watched->move == LEFT_BEHIND ||
+        (watched->move == AWAITED &&
+         book_clock_reached(look->clock, look->now).ms - watched->stopped_at.ms >=
+             WORKER_INACTIVE_MS)) {
+        watched->move = NOT_MOVING;
+        detector->has_changed = true;
+    }
+    bool is_quiet =
+        watched->move == NOT_MOVING && watched_device(watched)->address.family == IP_NONE;
     for (size_t i = 0; i < detector->kinds_count; i++) {
         if (watched->troubles[i] != nullptr && watched->troubles[i]->stage == QUIET)
             watched_end_trouble(watched, i);
@@ -232,6 +241,28 @@ bool detector_workers_look(struct detector_workers *detector, const struct look 
     while (detector->visits_left > 0 && progress->pass != NOT_LOOKING)
         visit_watched(detector);
     return progress->pass == NOT_LOOKING;
+}
+
+void detector_workers_stop(struct detector_workers *detector, const struct look *look)
+{
+    const struct view_step step = {&(struct worker_place){}, DETECTOR_WORKERS_AT_ONCE,
+                                   .now = look->now};
+    detector->look = *look;
+    while (view_next_workers(look->view, &step, watched_leave_behind, detector) == step.most)
+        continue;
+}
+
+void detector_workers_change_pool(struct detector_workers *detector, struct now now)
+{
+    struct watched *watched;
+    for (size_t cursor = 0; (watched = map_next(detector->watched, &cursor)) != nullptr;) {
+        if (watched->move == LEFT_BEHIND &&
+            now.wall.ms - watched->stopped_at.ms < WORKER_INACTIVE_MS)
+            watched->move = AWAITED;
+    }
+    // After a return to a pool, its book has absences that the time in other pools has outdated.
+    detector->began_at = now.wall;
+    detector->has_changed = true;
 }
 
 bool detector_workers_has_changed(struct detector_workers *detector)

@@ -152,6 +152,16 @@ static bool follow_origin(struct detector_workers *detector, struct watched *wat
     return true;
 }
 
+// Makes the figures of an awaited worker show the stop that this pool's book has not seen.
+static void show_stop(const struct detector_workers *detector, const struct watched *watched,
+                      struct view_worker *figures)
+{
+    figures->book.activity = ACTIVITY_STOPPED;
+    figures->book.stopped_at = watched->stopped_at;
+    figures->book.since = detector->look.now.wall;
+    figures->is_sent_away = watched->was_sent_away;
+}
+
 void watched_examine_listed(void *context, const struct view_worker *figures)
 {
     struct detector_workers *detector = context;
@@ -170,6 +180,17 @@ void watched_examine_listed(void *context, const struct view_worker *figures)
     if (watched == nullptr || !follow_origin(detector, watched, figures->book.is_guest))
         return;
     watched->kept_by_look = detector->look_number;
+    if (watched->move == AWAITED && figures->book.figures.share_at.ms > watched->stopped_at.ms) {
+        watched->move = NOT_MOVING;
+        detector->has_changed = true;
+    }
+    struct view_worker awaited;
+    if (watched->move == AWAITED) {
+        awaited = *figures;
+        show_stop(detector, watched, &awaited);
+        worker.figures = figures = &awaited;
+        worker.is_away = is_away(detector, figures);
+    }
     if (figures->book.activity == ACTIVITY_STOPPED) {
         // The reason for a ban is kept here, because the Stratum engine soon forgets it.
         if (watched->ban == nullptr || watched->stopped_at.ms != figures->book.stopped_at.ms)
@@ -183,6 +204,27 @@ void watched_examine_listed(void *context, const struct view_worker *figures)
         figures->is_mining && figures->book.figures.share_at.ms > watched->stopped_at.ms;
     worker.is_measured = follow_device(detector, watched, &worker);
     examine(detector, watched, &worker);
+}
+
+void watched_leave_behind(void *context, const struct view_worker *figures)
+{
+    struct detector_workers *detector = context;
+    const struct worker_view *book = &figures->book;
+    bool is_working = book->activity == ACTIVITY_MINING || book->activity == ACTIVITY_SLOW;
+    bool has_stopped =
+        book->activity == ACTIVITY_STOPPED && book->since.ms >= detector->began_at.ms;
+    if (!is_working && !has_stopped)
+        return;
+    struct watched *watched = watched_find(detector, figures->payout, book->name);
+    if (watched == nullptr)
+        watched = watched_add(detector, figures->payout, book->name);
+    if (!follow_origin(detector, watched, book->is_guest) ||
+        (watched->move == AWAITED && book->figures.share_at.ms <= watched->stopped_at.ms))
+        return;
+    watched->move = LEFT_BEHIND;
+    watched->stopped_at = is_working ? detector->look.now.wall : book->stopped_at;
+    watched->was_sent_away = is_working || figures->is_sent_away;
+    detector->has_changed = true;
 }
 
 static bool outlasts_worker(const struct detector_workers *detector, const struct watched *watched)
@@ -205,13 +247,18 @@ void watched_examine_forgotten(struct detector_workers *detector, struct watched
     // is confirmed, so that the end of their troubles can still be reported.
     if (!book_clock_is_confirmed(detector->look.clock) && has_reported(detector, watched))
         watched->kept_by_look = detector->look_number;
-    if (!outlasts_worker(detector, watched))
+    if (watched->move != AWAITED && !outlasts_worker(detector, watched))
         return;
     watched->kept_by_look = detector->look_number;
-    const struct view_worker absent = {
+    struct view_worker absent = {
         .payout = &watched->payout,
         .book = {.name = watched->name, .pace = &(struct worker_pace){.is_checked = false}}};
+    if (watched->move == AWAITED) {
+        show_stop(detector, watched, &absent);
+        watched->is_after_outage = true;
+    }
     examine(detector, watched,
             &(struct examined_worker){.figures = &absent,
+                                      .is_away = is_away(detector, &absent),
                                       .device = {.watts = NAN, .temperature_c = NAN}});
 }

@@ -129,8 +129,8 @@ bool watched_is_reported(const struct watched_trouble *trouble)
 }
 
 // The record has two lists, each with some of these fields. The first has the workers with reported
-// troubles. The second, which earlier releases lack, adds devices and the time at which each
-// trouble began.
+// troubles. The second, which earlier releases lack, adds devices, moves and the time at which
+// each trouble began.
 struct saved_worker {
     size_t count;
     struct saved_trouble {
@@ -145,6 +145,8 @@ struct saved_worker {
     struct energy_use energy_use;
     bool has_details;
     bool is_doubted; // at least one of its troubles is
+    enum worker_move move;
+    bool is_guest, was_sent_away; // only with a move
 };
 
 static void add_saved_trouble(struct saved_worker *saved, const char *kind, double usual)
@@ -201,11 +203,19 @@ static bool read_worker_with_bits(struct codec *codec, struct saved_worker *save
 // Reads or writes an entry of the second list. Returns false at the end of the list.
 static bool details_fields(struct codec *codec, struct saved_worker *saved)
 {
-    unsigned state = codec_enum(codec, "is_there", saved->has_details + saved->is_doubted, 3);
-    saved->has_details = state > 0;
-    saved->is_doubted = state > 1;
+    // The two lowest bits are 0 at the end, 1 for an entry, and 2 for a doubted one.
+    unsigned state =
+        codec_enum(codec, "is_there", saved->has_details + saved->is_doubted + 4u * saved->move,
+                   4 * WORKER_MOVES_COUNT);
+    saved->has_details = state % 4 > 0;
+    saved->is_doubted = state % 4 > 1;
+    saved->move = state / 4;
     if (!saved->has_details)
         return false;
+    if (saved->move != NOT_MOVING) {
+        codec_bool(codec, "is_guest", &saved->is_guest);
+        codec_bool(codec, "was_sent_away", &saved->was_sent_away);
+    }
     identity_fields(codec, saved);
     saved->device.family = codec_enum(codec, "family", saved->device.family, IP_V6 + 1);
     codec_bytes(codec, "device", saved->device.bytes, sizeof(saved->device.bytes));
@@ -228,7 +238,10 @@ static void save_watched(struct detector_workers *detector, struct watched *watc
     struct saved_worker saved = {.payout = watched->payout,
                                  .stopped_at = watched->stopped_at,
                                  .device = watched_device(watched)->address,
-                                 .energy_use = watched_device(watched)->energy_use};
+                                 .energy_use = watched_device(watched)->energy_use,
+                                 .move = watched->move,
+                                 .is_guest = watched->origin == OF_GUEST,
+                                 .was_sent_away = watched->was_sent_away};
     memcpy(saved.name, watched->name, strlen(watched->name) + 1);
     for (size_t i = 0; i < detector->kinds_count; i++) {
         const struct watched_trouble *trouble = watched->troubles[i];
@@ -238,7 +251,8 @@ static void save_watched(struct detector_workers *detector, struct watched *watc
         saved.troubles[saved.count].began_at = trouble->began_at;
         add_saved_trouble(&saved, detector->kinds[i]->name, trouble->finding.usual);
     }
-    saved.has_details = saved.count > 0 || saved.device.family != IP_NONE;
+    saved.has_details =
+        saved.count > 0 || saved.device.family != IP_NONE || saved.move != NOT_MOVING;
     if (watched->device != nullptr)
         watched->device->saved_energy = watched->device->energy_use;
     if (saved.count > 0 && saving->reported_count++ < SAVED_MAX)
@@ -310,6 +324,12 @@ static void restore_details(struct detector_workers *detector, const struct save
                                           .saved_energy = saved->energy_use};
     free(watched->device);
     watched->device = memory_copy(&device, sizeof(device));
+    watched->move = saved->move;
+    if (saved->move != NOT_MOVING) {
+        watched->origin = saved->is_guest ? OF_GUEST : OF_OWNER;
+        watched->was_sent_away = saved->was_sent_away;
+        watched->stopped_at = saved->stopped_at;
+    }
     for (size_t i = 0; i < saved->count; i++) {
         size_t kind = find_kind(detector, saved->troubles[i].kind);
         if (kind == detector->kinds_count || watched->troubles[kind] == nullptr)

@@ -18,6 +18,14 @@ enum trouble_stage { QUIET, FOUND, REPORTED, ENDED, TROUBLE_STAGES_COUNT };
 
 enum worker_origin { OF_OWNER, OF_GUEST, ORIGINS_COUNT };
 
+// The book of miners stays with its pool, so the table takes the workers into the next one:
+//
+//   LEFT_BEHIND  The worker was mining or absent when the node stopped.
+//                In the same pool, the next look forgets this.
+//   AWAITED      It was left behind in another pool. It counts as stopped until it sends a share,
+//                or until a book would call it inactive.
+enum worker_move { NOT_MOVING, LEFT_BEHIND, AWAITED, WORKER_MOVES_COUNT };
+
 struct watched_trouble {
     struct worker_trouble finding;
     enum trouble_stage stage;
@@ -40,7 +48,9 @@ struct watched {
     const char *name; // The text follows `troubles` in the same allocation.
     struct script payout;
     bool is_after_outage;      // The worker stopped before the node last began to serve miners.
-    enum worker_origin origin; // This is not saved; the next look sets it again.
+    enum worker_origin origin; // This is saved only with a move; the next look sets it again.
+    enum worker_move move;
+    bool was_sent_away; // With a move: the node has disconnected the worker.
     struct wall_time stopped_at;
     const char *ban;               // If a ban has stopped the worker, this sentence explains it.
     uint64_t kept_by_look;         // A look drops the worker unless it has written its number here.
@@ -131,6 +141,8 @@ bool watched_is_reported(const struct watched_trouble *trouble);
 
 // Examines a worker that the node lists (workers_examine.c). The context is the detector.
 void watched_examine_listed(void *context, const struct view_worker *figures);
+// Notes a listed worker as LEFT_BEHIND if the next pool must await it. The context is the detector.
+void watched_leave_behind(void *context, const struct view_worker *figures);
 // Examines a worker of the table if the node no longer lists it.
 void watched_examine_forgotten(struct detector_workers *detector, struct watched *watched);
 

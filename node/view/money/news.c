@@ -400,8 +400,9 @@ uint64_t view_each_new_block(const struct view *view, enum coin coin, uint64_t a
             continue;
         if (is_undecided(view, block))
             break;
-        if (block_is_taken(block) && !block->find.is_carried &&
-            settled_loss(view, block) == nullptr)
+        // An imported store can have finds of any age that this node has never seen.
+        bool is_history = block->find.is_carried && block->state == BLOCK_MATURE;
+        if (block_is_taken(block) && !is_history && settled_loss(view, block) == nullptr)
             visit_find(view, block, visit, context);
         after = block->find.number;
     }

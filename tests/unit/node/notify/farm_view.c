@@ -7,6 +7,7 @@
 #include "node/view/miners/own_miners.h"
 #include "node/view/miners/power.h"
 #include "node/view/miners/stratum.h"
+#include "node/view/money/payments.h"
 #include "tests/unit/node/notify/small_farm.h"
 
 struct look farm_look(struct farm *farm)
@@ -205,6 +206,12 @@ int64_t view_each_new_unconfirmed(const struct view *view, enum coin coin, int64
                                   const struct view_news_reader *reader)
 {
     return view_is_borrowing(view, coin) ? view_each_new_payment(view, coin, above, reader) : -1;
+}
+
+// A farm has had no earlier pool.
+bool view_mines_here(const struct view *, const struct script *)
+{
+    return false;
 }
 
 // A farm loses no blocks; tests/world/scenes/payments/lost_blocks_test.c does.

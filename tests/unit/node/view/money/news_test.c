@@ -61,13 +61,17 @@ UNIT_TEST(block_without_an_answer_holds_back_the_next_for_an_hour, node_fixture_
     assert_int_equal(count, 1);
 }
 
-UNIT_TEST(rejected_blocks_and_those_of_an_earlier_pool_are_no_news, node_fixture_set_up,
+UNIT_TEST(rejected_blocks_and_mature_ones_of_an_earlier_pool_are_no_news, node_fixture_set_up,
           node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     size_t count = 0;
     find_solo(fixture, (struct block_find){.has_fate = true, .fate = BLOCK_REJECTED});
-    find_solo(fixture, accepted)->find.is_carried = true;
+    struct ledger_block *carried = find_solo(fixture, accepted);
+    carried->find.is_carried = true;
+    view_each_new_block(fixture->node.view, COIN_OWN, 0, count_news, &count);
+    assert_int_equal(count--, 1);
+    carried->state = BLOCK_MATURE;
     assert_int_equal(view_each_new_block(fixture->node.view, COIN_OWN, 0, count_news, &count), 2);
     assert_int_equal(count, 0);
 }
