@@ -18,6 +18,7 @@
 #include "node/io/data_store.h"
 #include "node/io/net/proxy.h"
 #include "node/io/proxy_copy.h"
+#include "node/io/start_check.h"
 #include "node/mining/mining.h"
 #include "node/mining/upgrade/takeover.h"
 #include "node/mining/upgrade/upgrade.h"
@@ -138,22 +139,14 @@ static void on_replaced(void *context)
     node->options.replaced(node->options.context);
 }
 
-// A first node would mint a chain of its own beside that of the public pool.
-static bool check_built_in(const struct node_options *options, struct error *error)
+static void warn_of_public_pool(const struct node_options *options)
 {
     if (!pool_is_built_in(options->pool))
-        return true;
-    if (options->config->is_first_node)
-        return error_set(
-            error,
-            "first-node: not allowed in the built-in pool %s; remove the setting. Without "
-            "peers, miners mine solo",
-            options->pool->name);
+        return;
     log_event(options->log, LOG_WARN, "node", "joining a public pool",
               LOG_TEXT("pool", options->pool->name),
               LOG_TEXT("what_becomes_public",
                        options->config->proxy[0] != '\0' ? PROXY_PUBLIC : POOL_BUILT_IN_PUBLIC));
-    return true;
 }
 
 static bool open_store(struct node *node, struct error *error)
@@ -355,7 +348,10 @@ static bool open_servers(struct node *node, struct error *error)
 static bool open_parts(struct node *node, struct error *error)
 {
     struct takeover *takeover = node->options.takeover;
-    if (!check_built_in(&node->options, error) || !open_store(node, error))
+    if (!start_check(node->options.config, node->options.pool, error))
+        return false;
+    warn_of_public_pool(&node->options);
+    if (!open_store(node, error))
         return false;
     make_mining(node);
     return load_chain(node, error) &&

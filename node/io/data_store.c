@@ -144,6 +144,31 @@ static bool open_file(struct data_store *data, const struct data_store_options *
     return data->store != nullptr;
 }
 
+// False if the store of the pool `stored` must not give way to that of `next`.
+static bool check_change(struct store *store, const struct config *config,
+                         const struct hash256 *stored, const struct pool *next, struct error *error)
+{
+    struct pool left;
+    if (pool_earlier_has_store(config->data, &next->id) &&
+        has_marker(&(struct data_store){.folder = config->data}, DATA_STORE_CHANGING_FILE))
+        return true; // it undoes a change whose start has failed
+    pool_kept_identify(store, config->data, stored, &left);
+    return pool_earlier_check_change(config, &left, next, error) &&
+           pool_secret_check_change(store, config, stored, next, error);
+}
+
+bool data_store_check_pool(const struct config *config, const struct pool *pool,
+                           struct error *error)
+{
+    struct hash256 stored;
+    struct store *store = pool_kept_open_active(config->data);
+    bool is_right = store == nullptr || stored_pool_read(store, &stored) != FOUND_YES ||
+                    hash_equal(&stored, &pool->id) ||
+                    check_change(store, config, &stored, pool, error);
+    (void)store_close(store);
+    return is_right;
+}
+
 // If the open store belongs to another pool, puts it aside and opens the store of the configured
 // pool. A store that lacks its pool id, because the disk was full, is put aside under the id 0.
 static bool change_pool(struct data_store *data, const struct data_store_options *options,
@@ -157,14 +182,8 @@ static bool change_pool(struct data_store *data, const struct data_store_options
     bool is_return = pool_earlier_has_store(data->folder, &options->pool->id);
     if (has_pool ? hash_equal(&stored, &options->pool->id) : !is_return)
         return true;
-    bool is_rollback = is_return && has_marker(data, DATA_STORE_CHANGING_FILE);
-    if (has_pool && !is_rollback) {
-        struct pool left;
-        pool_kept_identify(data->store, data->folder, &stored, &left);
-        if (!pool_earlier_check_change(options->config, &left, options->pool, error) ||
-            !pool_secret_check_change(data->store, options->config, &stored, options->pool, error))
-            return false;
-    }
+    if (has_pool && !check_change(data->store, options->config, &stored, options->pool, error))
+        return false;
     if (options->lock > 0)
         return true; // sharechain_load refuses the start
     if (has_pool && !pool_carried_save(data->store, data->folder, error))

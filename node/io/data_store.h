@@ -46,6 +46,10 @@ struct data_store_options {
 
 // Creates the data directory if it is missing. False unless this process can write to it.
 bool data_store_make_folder(const char *folder, struct error *error);
+// False if data_store_open would refuse a change to this pool. Changes nothing, and accepts a data
+// directory without a store that it can read.
+bool data_store_check_pool(const struct config *config, const struct pool *pool,
+                           struct error *error);
 // Call data_store_close also after a failure.
 bool data_store_open(struct data_store *data, const struct data_store_options *options,
                      struct error *error);

@@ -63,7 +63,7 @@ EXEMPT = {
     "node/io/pool/earlier.c": ["set %s%s, remove", "leave-pool = "],
     # They end the start, so no page shows them.
     "node/api/accounts/access_file.c": ["accounts: "],
-    "node/mining/swarm/swarm.c": ["seed: missing", "or --rendezvous", "--rendezvous"],
+    "node/io/start_check.c": ["seed: missing", "or --rendezvous", "--rendezvous"],
     "node/mining/swarm/identity.c": ["the salt of"],
     "node/io/pool/secret.c": ["secret: "],
     "sharechain/pool/pool.c": ["unknown key"],

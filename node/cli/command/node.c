@@ -8,9 +8,9 @@
 #include "node/cli/command/line.h"
 #include "node/client/node_client.h"
 #include "node/io/data_store.h"
+#include "node/io/start_check.h"
 #include "node/io/start_failure.h"
 #include "node/io/start_mark.h"
-#include "node/io/pool/value.h"
 #include "node/config/setup.h"
 #include "node/io/net/log_output.h"
 #include "node/io/net/service.h"
@@ -20,7 +20,6 @@
 #include "node/setup/notice.h"
 #include "node/setup/setup.h"
 #include "node/mining/upgrade/takeover.h"
-#include "sharechain/pool/anchor.h"
 
 // Open files besides miner connections: daemons, store, log, peers, dashboard, control socket.
 #define FILES_RESERVED 192
@@ -74,10 +73,8 @@ static int read_all(struct program *program)
     struct command_line *line = program->line;
     if (!config_read(line->argc, line->argv, &line->config, &error))
         return fail_early(program, EXIT_MISUSED, &error);
-    if (pool_value_read(line->config.pool, &program->pool, &error) &&
-        pool_anchor_check(&program->pool, &error))
+    if (start_check_read_pool(&line->config, &program->pool, &error))
         return EXIT_OK;
-    error_prefix(&error, "pool: ");
     return fail_early(program, EXIT_FAILED, &error);
 }
 

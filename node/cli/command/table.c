@@ -92,8 +92,9 @@ const struct command command_table[] = {
      .keys = COMMAND_KEYS_ALL, .run = command_node},
     {"config", COMMAND_GROUP_RUN, "", "check the configuration and print all settings",
      .description = "Reads the configuration as \"shoal node\" does, with the same flags, and "
-                    "prints it as a configuration file without secrets. Warns if this user "
-                    "cannot read the pool file or the full node's cookie file.",
+                    "prints it as a configuration file without secrets. Fails if the node "
+                    "would refuse these settings or their pool. Warns of a missing seed, and if "
+                    "this user cannot read the full node's cookie file.",
      .examples = "# Check a configuration file before you use it\n"
                  "shoal config --config shoal.conf\n",
      .keys = COMMAND_KEYS_ALL, .run = command_config},

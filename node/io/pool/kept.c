@@ -86,12 +86,12 @@ static void remove_folder(const char *path)
 // A store can only be opened in a folder of its own, so the file is hard-linked into a temporary
 // folder. A damaged store is copied instead, because opening it would repair, and thus change, the
 // original. The file is also copied if the file system has no hard links.
-static void open_store(struct pool_kept *kept, const char *data)
+static void open_store(struct pool_kept *kept, const char *data, const char *folder_name)
 {
     char path[PATH_SIZE], folder[PATH_SIZE], place[PATH_SIZE];
     snprintf(path, sizeof(path), "%s/chain/%s", data, kept->name);
-    snprintf(folder, sizeof(folder), "%s/chain/reading", data);
-    snprintf(place, sizeof(place), "%s/chain/reading/store.mdb", data);
+    snprintf(folder, sizeof(folder), "%s/chain/%s", data, folder_name);
+    snprintf(place, sizeof(place), "%s/chain/%s/store.mdb", data, folder_name);
     remove_folder(folder); // left by a crash
     int file = open(path, O_RDONLY | O_CLOEXEC);
     bool is_intact = file >= 0 && store_lmdb_is_intact(file);
@@ -167,7 +167,7 @@ static bool find_pool(struct pool_kept *kept, const char *data, const struct poo
 
 void pool_kept_open(struct pool_kept *kept, const char *data, const struct pool *current)
 {
-    open_store(kept, data);
+    open_store(kept, data, "reading");
     enum found rules = kept->store == nullptr ? FOUND_NO : read_rules(kept->store, &kept->pool);
     if (rules == FOUND_LATER || (kept->store != nullptr && read_losses(kept) == FOUND_LATER)) {
         error_set(&kept->error, "a read has failed");
@@ -185,15 +185,21 @@ void pool_kept_identify(struct store *store, const char *data, const struct hash
         *pool = (struct pool){.id = *id};
 }
 
-void pool_kept_read_active(const char *data, struct pool *pool)
+struct store *pool_kept_open_active(const char *data)
 {
     struct pool_kept kept = {.name = "store.mdb"};
+    open_store(&kept, data, "checking");
+    return kept.store;
+}
+
+void pool_kept_read_active(const char *data, struct pool *pool)
+{
+    struct store *store = pool_kept_open_active(data);
     struct hash256 id;
     *pool = (struct pool){.chain = nullptr};
-    open_store(&kept, data);
-    if (kept.store != nullptr && stored_pool_read(kept.store, &id) == FOUND_YES)
-        pool_kept_identify(kept.store, data, &id, pool);
-    (void)store_close(kept.store);
+    if (store != nullptr && stored_pool_read(store, &id) == FOUND_YES)
+        pool_kept_identify(store, data, &id, pool);
+    (void)store_close(store);
 }
 
 static bool save_copy(struct store *store, enum record_kind kind, const struct pool *pool)

@@ -33,7 +33,10 @@ void pool_kept_open(struct pool_kept *kept, const char *data, const struct pool 
 // pool->id is set.
 void pool_kept_identify(struct store *store, const char *data, const struct hash256 *id,
                         struct pool *pool);
-// The same while no node runs. All of *pool is zero if there is no store that can be read.
+// Opens the store in use for reading, in a folder that no node uses. nullptr if that fails.
+struct store *pool_kept_open_active(const char *data);
+// As pool_kept_identify, while no node runs. All of *pool is zero if there is no store that can be
+// read.
 void pool_kept_read_active(const char *data, struct pool *pool);
 // Records the pool in the active store, so that its coins are known after the store is put aside.
 // False if the store cannot be read.

@@ -283,18 +283,6 @@ static bool open_listener(struct swarm *swarm, const char *address, struct error
     return open_udp(swarm, address, error);
 }
 
-static bool set_listen_port(struct swarm *swarm, const char *address, struct error *error)
-{
-    struct endpoint endpoint;
-    swarm_parse_endpoint(address, 0, &endpoint); // the configuration was checked
-    if (swarm->listen_port != 0 && swarm->listen_port != endpoint.port)
-        return error_set(error,
-                         "peer-listen: ports %u and %u differ: use the same port for all addresses",
-                         (unsigned)swarm->listen_port, (unsigned)endpoint.port);
-    swarm->listen_port = endpoint.port;
-    return true;
-}
-
 bool swarm_listen(struct swarm *swarm, struct error *error)
 {
     const struct config_list *list = &swarm->core->config->peer_listen;
@@ -307,8 +295,9 @@ bool swarm_listen(struct swarm *swarm, struct error *error)
     net_udp_close(probe);
     for (size_t i = 0; i < list->count; i++) {
         const char *address = list->items[i];
-        if (!set_listen_port(swarm, address, error))
-            return false;
+        struct endpoint endpoint;
+        swarm_parse_endpoint(address, 0, &endpoint);
+        swarm->listen_port = endpoint.port; // the same for all, by start_check
         if (address[0] == '[' && !has_v6 && list->count > 1) {
             log_event(swarm->core->log, LOG_INFO, "network",
                       "not listening on IPv6: this machine has none", LOG_TEXT("address", address));

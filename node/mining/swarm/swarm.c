@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/io/start_check.h"
 #include "node/base/collections/map.h"
 #include "node/base/memory.h"
 #include "node/config/setup.h"
@@ -359,21 +360,16 @@ static void on_seeds_timer(void *context, struct now)
     swarm_begin_if_ready(swarm);
 }
 
-static bool read_public(struct swarm *swarm, struct error *error)
+// start_check has made sure that each address gets a port.
+static void read_public(struct swarm *swarm)
 {
     const struct config_list *list = &swarm->core->config->peer_public;
     for (size_t i = 0; i < list->count; i++) {
         struct endpoint endpoint;
-        if (!swarm_parse_endpoint(list->items[i], swarm->listen_port, &endpoint) ||
-            endpoint.port == 0)
-            return error_set(
-                error,
-                "peer-public: \"%.80s\" has no port, and peer-listen is not set: add the port",
-                list->items[i]);
+        swarm_parse_endpoint(list->items[i], swarm->listen_port, &endpoint);
         bool is_ipv6 = endpoint.address.family == IP_V6;
         *(is_ipv6 ? &swarm->public_ipv6 : &swarm->public_ipv4) = endpoint;
     }
-    return true;
 }
 
 void swarm_membership(const struct pool *pool, const char *secret, struct membership *membership)
@@ -389,21 +385,8 @@ void swarm_membership(const struct pool *pool, const char *secret, struct member
 // Without seeds or saved peers, the node would wait forever, and its miners with it.
 static bool has_way_to_peers(struct swarm *swarm, struct error *error)
 {
-    if (swarm->seeds_count > 0 || !needs_seed(swarm))
-        return true;
-    if (swarm->is_proxied)
-        return error_set(
-            error,
-            "seed: missing; behind a proxy the node needs a seed or an invitation that has one. "
-            "Ask a member whose node accepts connections, or give --seed HOST:PORT of such a node");
-    return error_set(
-        error,
-        "seed: missing; give --seed HOST:PORT of a node of the pool (\"shoal dht\" there shows "
-        "its line), %s",
-        swarm->core->is_built_in
-            ? "or --rendezvous 1 to search for nodes in the mainline DHT"
-            : "--rendezvous 1 if its nodes use that, or --first-node if this is the first "
-              "node of a new pool");
+    return swarm->seeds_count > 0 || !needs_seed(swarm) ||
+           start_check_refuse_seedless(swarm->core->config, swarm->core->pool, error);
 }
 
 static bool open_parts(struct swarm *swarm, struct error *error)
@@ -417,8 +400,9 @@ static bool open_parts(struct swarm *swarm, struct error *error)
     swarm_membership(swarm->core->pool, swarm->core->config->secret, &swarm->membership);
     if (!swarm_seeds_init(swarm, error) || !load_saved(swarm, error) ||
         !has_way_to_peers(swarm, error) || !swarm_listen(swarm, error) ||
-        !read_public(swarm, error) || !swarm_identity_open(swarm, error))
+        !swarm_identity_open(swarm, error))
         return false;
+    read_public(swarm);
     swarm_problem_init(swarm);
     swarm_rendezvous_open(swarm);
     swarm_reach_open(swarm);

@@ -1,5 +1,6 @@
 #include "node/mining/work/merged.h"
 #include <assert.h>
+#include "node/io/start_check.h"
 #include "node/mining/daemons/daemons.h"
 #include "node/base/limits.h"
 #include "node/base/telemetry/log_limit.h"
@@ -26,10 +27,7 @@ bool merged_open(struct node_merged *merged, struct error *error)
     const struct aux_chain *aux = merged->core->pool->aux_chain;
     bool is_named = daemons_are_named(merged->daemons);
     if (aux == nullptr)
-        return !is_named ||
-               error_set(error,
-                         "aux-daemon: this pool has no auxiliary chain; remove the setting, or "
-                         "use the pool file of a pool with merged mining (aux_chain)");
+        return start_check_aux_daemon(merged->core->config, merged->core->pool, error);
     if (!is_named && !config_borrows(merged->core->config))
         log_event(merged->core->log, LOG_WARN, "merged",
                   "no daemon of the auxiliary chain: miners earn the pool's own coin only",

@@ -100,17 +100,19 @@ UNIT_TEST(node_without_its_files_does_not_start)
 UNIT_TEST(values_in_force_are_printed)
 {
     struct said said;
-    struct run what = {"config",
-                       ARGV("--pool", "p", "--daemon", "http://a", "--log-level", "warn")};
+    struct run what = {"config", ARGV("--pool", "bitcoin", "--data", "/nowhere", "--daemon",
+                                      "http://a", "--log-level", "warn")};
     assert_int_equal(run(&what, &said), EXIT_OK);
     assert_non_null(strstr(said.out, "[log]\nlevel = warn\n"));
-    assert_non_null(strstr(said.error, "warning: pool: cannot read \"p\""));
     assert_null(strstr(said.error, "daemon-cookie"));
-    what.argv = ARGV("--pool", "p", "--daemon", "http://a", "--daemon-cookie", "/nowhere/c");
+    what.argv = ARGV("--pool", "bitcoin", "--data", "/nowhere", "--daemon", "http://a",
+                     "--daemon-cookie", "/nowhere/c");
     assert_int_equal(run(&what, &said), EXIT_OK);
     assert_non_null(strstr(said.error, "daemon-cookie: cannot read the cookie file \"/nowhere/c"));
-    what.argv = ARGV("--pool", "p");
+    what.argv = ARGV("--pool", "bitcoin", "--data", "/nowhere");
     assert_int_equal(run(&what, &said), EXIT_OK); // the node looks for a daemon
+    what.argv = ARGV("--pool", "p");
+    assert_int_equal(run(&what, &said), EXIT_FAILED);
     assert_non_null(strstr(said.error, "the built-in pools are bitcoin, bitcoincash, litecoin"));
 }
 

@@ -240,8 +240,8 @@ UNIT_TEST(secret_is_new_each_time_and_taken_by_the_configuration)
     assert_int_equal(strspn(first.out, "0123456789abcdef"), 64);
     assert_string_not_equal(first.out, second.out);
     first.out[64] = '\0';
-    what =
-        (struct run){"config", ARGV("--pool", "p", "--daemon", "http://a", "--secret", first.out)};
+    what = (struct run){"config", ARGV("--pool", "regtest", "--data", "/nowhere", "--daemon",
+                                       "http://a", "--secret", first.out)};
     assert_int_equal(run(&what, &second), EXIT_OK);
     assert_null(strstr(second.out, first.out));
     what = (struct run){"pool", ARGV("secret", "32")};
@@ -333,11 +333,10 @@ UNIT_TEST(pool_with_a_late_anchor_is_shown_but_not_made_or_started)
     assert_true(pool_file_write(test_folder_file(&folder, "late", path), &pool, &error));
     const char *const *node = ARGV("--pool", path, "--data", folder.path, "--daemon",
                                    "http://127.0.0.1:1", "--upnp", "0", "--rendezvous", "0");
-    const struct run warned[] = {{"pool", ARGV("show", path)}, {"config", node}};
-    for (size_t i = 0; i < 2; i++) {
-        assert_int_equal(run(&warned[i], &said), EXIT_OK);
-        assert_non_null(strstr(said.error, "anchor is too late"));
-    }
+    assert_int_equal(run(&(struct run){"pool", ARGV("show", path)}, &said), EXIT_OK);
+    assert_non_null(strstr(said.error, "anchor is too late"));
+    assert_int_equal(run(&(struct run){"config", node}, &said), EXIT_FAILED);
+    assert_non_null(strstr(said.error, reason));
     assert_fails(&(struct run){"pool", ARGV("check", path)}, EXIT_FAILED, reason);
     assert_fails(&(struct run){"node", node}, EXIT_FAILED, reason);
     test_folder_remove(&folder);

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "dht/network/state.h"
+#include "node/io/start_check.h"
 #include "node/base/encoding/hex.h"
 #include "node/config/check.h"
 #include "node/mining/work/jobs.h"
@@ -363,7 +364,7 @@ UNIT_TEST(public_address_needs_a_port, set_up, tear_down)
     struct test *test = *state;
     test->fixture.config.is_first_node = true;
     add_text(&test->fixture.config.peer_public, "203.0.113.5");
-    assert_false(try_open(test));
+    assert_false(start_check(&test->fixture.config, &test->fixture.pool, &test->error));
     assert_non_null(strstr(test->error.text, "peer-public: \"203.0.113.5\" has no port"));
 }
 
