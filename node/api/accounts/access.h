@@ -172,18 +172,26 @@ struct access_password_wish {
     const char *fresh;
 };
 // Changes a password: one's own, which needs the old one, or any as admin. begin prepares the job,
-// end uses its hash. Ends the sessions of the account except the caller's.
+// end uses its hash. Ends the sessions of the account except the caller's. Tokens stay valid.
 bool access_password_begin(struct access *access, struct access_change *change,
                            const struct access_password_wish *wish, struct password_job *job);
 bool access_password_end(struct access *access, struct access_change *change, const char *name,
                          const struct password_job *job);
 
 // Two-factor authentication, for one's own account or any as admin. begin creates a secret, which
-// takes effect when a code of it is confirmed. Another begin replaces the secret.
+// takes effect when a code of it is confirmed. Another begin replaces the secret. 409 if the
+// caller's own second factor is on.
 bool access_totp_begin(struct access *access, struct access_change *change, const char *name,
                        uint8_t secret[TOTP_SECRET_SIZE]);
 bool access_totp_confirm(struct access *access, struct access_change *change, const char *name,
                          const char *code);
+// Turning off one's own needs the password or a code; either may be "". begin prepares the job that
+// checks the password, and end uses its result.
+bool access_totp_remove_begin(struct access *access, struct access_change *change, const char *name,
+                              const char *password, struct password_job *job);
+bool access_totp_remove_end(struct access *access, struct access_change *change, const char *name,
+                            const struct password_job *job, const char *code);
+// The same without password and code, and so not for one's own account.
 bool access_totp_remove(struct access *access, struct access_change *change, const char *name);
 
 struct access_token_wish {

@@ -107,6 +107,34 @@ bool access_account_remove(struct access *access, struct access_change *change, 
     return access_change_plan(change, book, "accounts/remove", what);
 }
 
+static bool is_caller(const struct access_change *change, const char *name)
+{
+    return strcmp(change->who->name, name) == 0;
+}
+
+// False (429) while the caller may not guess its password or a code.
+static bool may_guess(struct access *access, struct access_change *change)
+{
+    int64_t wait_s = lockout_wait_s(access_logins(access, change->now), change->who->name,
+                                    change->who->address, change->now);
+    return wait_s <= 0 || access_refuse_locked(&change->problem, wait_s);
+}
+
+// Counts a wrong password or code of the caller like a wrong sign-in.
+static void note_wrong_guess(struct access *access, const struct access_change *change,
+                             const char *action)
+{
+    const struct api_identity *who = change->who;
+    char what[NAME_LINE_SIZE];
+    write_name(who->name, what);
+    struct lockout *logins = access_logins(access, change->now);
+    bool is_locked = lockout_wrong(logins, who->name, who->address, change->now);
+    if (is_locked)
+        access_keep_locks(access, change->now);
+    struct audit_entry entry = {who, action, what, is_locked ? "refused; locked" : "refused"};
+    audit_note(access->audit, &entry, change->now);
+}
+
 bool access_password_begin(struct access *access, struct access_change *change,
                            const struct access_password_wish *wish, struct password_job *job)
 {
@@ -120,16 +148,12 @@ bool access_password_begin(struct access *access, struct access_change *change,
     const char *wrong = password_wrong(wish->fresh);
     if (wrong != nullptr)
         return api_problem_set(problem, 400, "password", "password: it %s.", wrong);
-    bool is_own = strcmp(change->who->name, wish->name) == 0;
+    bool is_own = is_caller(change, wish->name);
     if (is_own && strlen(wish->old) >= sizeof(job->old))
         return api_problem_set(problem, 400, "old", "old: passwords have at most %d bytes.",
                                PASSWORD_SIZE_MAX);
-    int64_t wait_s = 0;
-    if (is_own)
-        wait_s = lockout_wait_s(access_logins(access, change->now), wish->name,
-                                change->who->address, change->now);
-    if (wait_s > 0)
-        return access_refuse_locked(problem, wait_s);
+    if (is_own && !may_guess(access, change))
+        return false;
     snprintf(job->fresh, sizeof(job->fresh), "%s", wish->fresh);
     if (!is_own)
         return true;
@@ -144,14 +168,7 @@ bool access_password_end(struct access *access, struct access_change *change, co
     char what[NAME_LINE_SIZE];
     write_name(name, what);
     if (job->against[0] != '\0' && !job->is_right) {
-        const struct api_identity *who = change->who;
-        struct lockout *logins = access_logins(access, change->now);
-        bool is_locked = lockout_wrong(logins, who->name, who->address, change->now);
-        if (is_locked)
-            access_keep_locks(access, change->now);
-        struct audit_entry entry = {who, "accounts/password", what,
-                                    is_locked ? "refused; locked" : "refused"};
-        audit_note(access->audit, &entry, change->now);
+        note_wrong_guess(access, change, "accounts/password");
         return api_problem_set(&change->problem, 403, "old",
                                "old: this is not your current password.");
     }
@@ -190,11 +207,22 @@ static struct totp_begun *begun_take(struct access *access, const char *name)
     return begun;
 }
 
-bool access_totp_begin(struct access *access, struct access_change *change, const char *name,
-                       uint8_t secret[TOTP_SECRET_SIZE])
+// A new secret would get around the proof that turning one's own off needs.
+static bool may_set_totp(struct access *access, struct access_change *change, const char *name)
 {
     if (!access_may_change(change, API_ADMIN, name) ||
         account_get(access->book, name, &change->problem) == nullptr)
+        return false;
+    return !is_caller(change, name) || !access_has_totp(access, name) ||
+           api_problem_set(&change->problem, 409, nullptr,
+                           "Two-factor authentication is on. Turn it off before you create a new "
+                           "secret.");
+}
+
+bool access_totp_begin(struct access *access, struct access_change *change, const char *name,
+                       uint8_t secret[TOTP_SECRET_SIZE])
+{
+    if (!may_set_totp(access, change, name))
         return false;
     struct totp_begun *begun = begun_take(access, name);
     snprintf(begun->name, sizeof(begun->name), "%s", name);
@@ -222,8 +250,7 @@ bool access_totp_confirm(struct access *access, struct access_change *change, co
                          const char *code)
 {
     struct api_problem *problem = &change->problem;
-    if (!access_may_change(change, API_ADMIN, name) ||
-        account_get(access->book, name, problem) == nullptr)
+    if (!may_set_totp(access, change, name))
         return false;
     struct totp_begun *begun = begun_find(access, name);
     if (begun == nullptr || change->now.mono.ms - begun->at.ms > ACCESS_TOTP_BEGUN_MS)
@@ -244,16 +271,67 @@ bool access_totp_confirm(struct access *access, struct access_change *change, co
     return is_planned;
 }
 
-bool access_totp_remove(struct access *access, struct access_change *change, const char *name)
+// nullptr with the problem if the caller cannot turn off the second factor of this account.
+static const struct access_account *find_removable(struct access *access,
+                                                   struct access_change *change, const char *name)
 {
     if (!access_may_change(change, API_ADMIN, name))
-        return false;
+        return nullptr;
     const struct access_account *account = account_get(access->book, name, &change->problem);
-    if (account == nullptr)
+    if (account != nullptr && !account->has_totp) {
+        api_problem_set(&change->problem, 404, "name",
+                        "name: two-factor authentication is off for this account.");
+        return nullptr;
+    }
+    return account != nullptr && (!is_caller(change, name) || may_guess(access, change)) ? account
+                                                                                         : nullptr;
+}
+
+bool access_totp_remove_begin(struct access *access, struct access_change *change, const char *name,
+                              const char *password, struct password_job *job)
+{
+    const struct access_account *account = find_removable(access, change, name);
+    *job = (struct password_job){.is_right = false};
+    if (account != nullptr && is_caller(change, name) && password[0] != '\0') {
+        snprintf(job->old, sizeof(job->old), "%s", password);
+        snprintf(job->against, sizeof(job->against), "%s", account->password);
+    }
+    return account != nullptr;
+}
+
+// The password may have been changed during the job.
+static bool check_proof(struct access *access, struct access_change *change,
+                        const struct access_account *account, const struct password_job *job,
+                        const char *code)
+{
+    bool has_password = job->against[0] != '\0';
+    if (!has_password && code[0] == '\0')
+        return api_problem_set(&change->problem, 403, nullptr,
+                               "Enter your password or a code to turn off two-factor "
+                               "authentication.");
+    if ((job->is_right && strcmp(job->against, account->password) == 0) ||
+        totp_check(account->totp_secret, code, change->now.wall, account->totp_step) >= 0)
+        return true;
+    note_wrong_guess(access, change, "accounts/totp-remove");
+    return has_password ? api_problem_set(&change->problem, 403, "password",
+                                          "password: this is not your current password.")
+                        : api_problem_set(&change->problem, 403, "code",
+                                          "code: it is wrong, or was used before. Each "
+                                          "authenticator code works only once.");
+}
+
+bool access_totp_remove(struct access *access, struct access_change *change, const char *name)
+{
+    return access_totp_remove_end(access, change, name, &(struct password_job){}, "");
+}
+
+bool access_totp_remove_end(struct access *access, struct access_change *change, const char *name,
+                            const struct password_job *job, const char *code)
+{
+    const struct access_account *account = find_removable(access, change, name);
+    if (account == nullptr ||
+        (is_caller(change, name) && !check_proof(access, change, account, job, code)))
         return false;
-    if (!account->has_totp)
-        return api_problem_set(&change->problem, 404, "name",
-                               "name: two-factor authentication is off for this account.");
     struct access_account none = {.has_totp = false};
     snprintf(none.name, sizeof(none.name), "%s", name);
     return totp_change(access, change, &none, "accounts/totp-remove");

@@ -154,7 +154,7 @@ static void write_request_body(struct json_writer *writer, const struct api_rout
 {
     const struct api_parameter *parameters = route->parameters;
     json_begin_object(writer, "requestBody");
-    json_write_bool(writer, "required", true);
+    json_write_bool(writer, "required", api_route_needs_body(route));
     begin_content(writer, nullptr);
     json_write_text(writer, "type", "object");
     json_write_bool(writer, "additionalProperties", false);

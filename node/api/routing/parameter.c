@@ -175,6 +175,19 @@ static bool check_text(const struct api_parameter *member, struct json_value giv
                                       member->name, member->max);
 }
 
+// Bodies carry passwords, also in URLs and in the wrong field, so this repeats no text either.
+static bool refuse_name(const struct api_parameter *member, size_t size,
+                        struct api_problem *problem)
+{
+    struct buffer out = buffer_init(ERROR_TEXT_SIZE);
+    describe(member, &out);
+    api_problem_set(problem, 400, member->name, "\"%s\" must be %.*s.%s", member->name,
+                    (int)out.size, (const char *)out.data,
+                    size > member->max ? " Characters outside ASCII take 2 to 4 bytes." : "");
+    buffer_clear(&out);
+    return false;
+}
+
 static bool read_member(const struct api_parameter *member, struct json_value given,
                         struct api_value *value, struct api_problem *problem)
 {
@@ -199,8 +212,10 @@ static bool read_member(const struct api_parameter *member, struct json_value gi
         return api_problem_set(problem, 400, name, "\"%s\" must be a %s.", name,
                                member->kind == API_NUMBER ? "number" : "text");
     }
-    return api_parameter_read(member, raw.at, raw.size, value, &detail) ||
-           api_problem_set(problem, 400, name, "%s.", detail.text);
+    if (api_parameter_read(member, raw.at, raw.size, value, &detail))
+        return true;
+    return member->kind == API_NAME ? refuse_name(member, raw.size, problem)
+                                    : api_problem_set(problem, 400, name, "%s.", detail.text);
 }
 
 bool api_body_read(const struct api_body *body, struct json_value object, struct api_value *values,

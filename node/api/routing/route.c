@@ -64,6 +64,11 @@ bool api_route_has_body(const struct api_route *route)
     return route->parameters_count > api_route_url_count(route);
 }
 
+bool api_route_needs_body(const struct api_route *route)
+{
+    return api_route_has_body(route) && route->method != HTTP_DELETE;
+}
+
 const char *api_route_method_text(const struct api_route *route)
 {
     static const char *const names[HTTP_OTHER] = {
@@ -310,6 +315,8 @@ static bool read_body(struct api_call *call, struct http_reply *reply)
     if (!api_route_has_body(call->route))
         return request->body_size == 0 || call->route->takes_bytes ||
                http_reply_fail(reply, 400, nullptr, "This request must not have a body.");
+    if (request->body_size == 0 && !api_route_needs_body(call->route))
+        return true;
     // This also blocks forms of other sites: browsers let them send this type only with permission.
     if (!is_json(request->fields[HTTP_CONTENT_TYPE]))
         return http_reply_fail(

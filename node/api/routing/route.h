@@ -74,6 +74,8 @@ typedef const struct api_route *api_route_list(size_t i);
 size_t api_route_path_count(const struct api_route *route);
 size_t api_route_url_count(const struct api_route *route);
 bool api_route_has_body(const struct api_route *route);
+// A DELETE may leave its body out, so none of its members can be required.
+bool api_route_needs_body(const struct api_route *route);
 const char *api_route_method_text(const struct api_route *route); // "get"
 // Reads all parameters from a line of the control socket. False with the problem.
 bool api_route_read_line(const struct api_route *route, struct json_value line,

@@ -30,7 +30,7 @@ struct waiting_login {
     struct access_task task;
     struct node_dashboard *dashboard;
     struct cookie_scope scope;
-    // Its password job is also used to add an account or change a password.
+    // Its password job is also used to add an account, change a password or remove a second factor.
     struct access_login attempt;
     struct api_value name; // of the account that is added or changed
     enum api_role role;
@@ -317,6 +317,37 @@ static void answer_password(void *context, const struct api_call *call, struct h
         refuse(held, &change->problem, reply);
 }
 
+static const struct api_parameter totp_parameters[] = {
+    {PARAMETER_ACCOUNT},
+    {"password", API_NAME, .min = 1, .max = PASSWORD_SIZE_MAX, .meaning = "Current password."},
+    {"code", API_NAME, .min = 6, .max = TOTP_TYPED_SIZE - 1,
+     .meaning = "One-time code that was not used before."},
+};
+
+static bool check_totp_remove(struct access_task *task)
+{
+    const struct waiting_login *held = (const struct waiting_login *)task;
+    return access_totp_remove_end(held->dashboard->access, &task->change, held->name.text,
+                                  &held->attempt.job, held->attempt.code);
+}
+
+static void answer_totp_remove(void *context, const struct api_call *call, struct http_reply *reply)
+{
+    const struct web_login *login = context;
+    const struct api_value *values = call->values;
+    struct waiting_login *held = held_new(login, call);
+    struct access_change *change = &held->task.change;
+    held->task.check = check_totp_remove;
+    held->name = values[0];
+    snprintf(held->attempt.code, sizeof(held->attempt.code), "%.*s", TOTP_TYPED_SIZE - 1,
+             values[2].text);
+    if (access_totp_remove_begin(login->dashboard->access, change, held->name.text, values[1].text,
+                                 &held->attempt.job))
+        hold(login, held, reply);
+    else
+        refuse(held, &change->problem, reply);
+}
+
 static const struct login_route {
     struct api_route route;
     api_answer *answer;
@@ -364,11 +395,21 @@ static const struct login_route {
                .path = "accounts/{name}/password",
                .role = API_VIEWER,
                .summary = "Change a password: the own one, or any as admin.",
-               .doc = "All other sessions of the account end.",
+               .doc = "All other sessions of the account end. Its tokens stay valid.",
                API_PARAMETERS(password_parameters),
                .schema = &access_name_schema,
                .problems = {404}},
      .answer = answer_password},
+    {.route = {.name = "accounts/totp-remove",
+               .method = HTTP_DELETE,
+               .path = "accounts/{name}/totp",
+               .role = API_VIEWER,
+               .summary = "Remove one-time codes: of the own account, or of any as admin.",
+               .doc = "For the own account, the body must have the password or a code.",
+               API_PARAMETERS(totp_parameters),
+               .schema = &access_name_schema,
+               .problems = {404, 409}},
+     .answer = answer_totp_remove},
 };
 
 const struct api_route *web_login_route(size_t i)

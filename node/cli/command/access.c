@@ -114,7 +114,8 @@ static int account_password(const struct command_line *line, struct access_clien
     struct json_writer *request = access_client_request(client, "accounts/password");
     json_write_text(request, "name", line->arguments[0]);
     json_write_text(request, "hash", hash);
-    return change(client, "password changed; all sessions of the account have ended");
+    return change(client, "password changed; all sessions of the account have ended, but its "
+                          "tokens stay valid: \"shoal token list\" shows them");
 }
 
 static int account_totp(const struct command_line *line, struct access_client *client)

@@ -206,6 +206,12 @@ export class Documents {
         this.entries.set(path, entry);
     }
 
+    // Drops all documents but one. Answers that are under way go to the dropped entries.
+    /** @param {string} path */
+    keepOnly(path) {
+        this.entries = new Map([...this.entries].filter(([each]) => each === path));
+    }
+
     /** @param {Api['Event']} event */
     receive(event) {
         const old = MAKES_OLD[event.event] ?? [];

@@ -49,9 +49,10 @@ function makePassword(context, name) {
         fields: [
             { name: 'old', label: 'Current password', type: 'password',
               autocomplete: 'current-password' },
-            { name: 'password', label: 'New password, 10 to 128 characters', type: 'password',
+            { name: 'password', label: 'New password, at least 10 characters', type: 'password',
               autocomplete: 'new-password' }],
-        done: 'Password changed. Your other sessions are signed out.',
+        done: 'Password changed. Your other sessions are signed out. Your API tokens stay valid: ' +
+            'revoke any that you no longer trust.',
     });
 }
 
@@ -82,10 +83,11 @@ function makeSecondFactor(context, name, isOn) {
                 make('a', { href: uri }, 'Add it to an app on this device'));
             confirm.hidden = false;
         } });
-    const remove = makeDeed({
-        label: 'Turn off', method: 'DELETE', path, csrf: context.csrf,
-        question: 'Turn off two-factor authentication? Your password alone is then enough to sign ' +
-            'in.',
+    const remove = makeForm({
+        label: 'Turn off', method: 'DELETE', path: () => path, csrf: context.csrf,
+        fields: [{ name: 'password', label: 'Your password', type: 'password', optional: true,
+                   autocomplete: 'current-password' },
+                 { ...CODE, label: 'Or a code from your app' }],
         done: 'Turned off.', onDone: () => context.renew('session', 'accounts', 'audit') });
     return [make('p', { class: 'lead' }, isOn ? 'Turned on. Signing in requires a code.' :
         'Turned off. Your password is enough to sign in.'),

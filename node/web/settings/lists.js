@@ -48,7 +48,8 @@ export function makeTokens(context) {
         label: 'Create token', path: () => 'tokens', csrf: context.csrf,
         fields: [{ name: 'label', label: 'Label' },
                  { name: 'role', label: 'Role', options: rolesUpTo(account) },
-                 { name: 'days', label: 'Valid for days', type: 'number', value: 90, max: 3650 }],
+                 { name: 'days', label: 'Valid for days (0: for ever)', type: 'number', value: 90,
+                   max: 3650 }],
         body: ({ label, role, days }) => ({ label, role, expires_s: days * DAY_S }),
         done: ({ token }) => `Copy this token now, it is not shown again: ${token}`,
         onDone: () => context.renew('tokens', 'audit'),
@@ -86,7 +87,7 @@ export function makeAccounts(context) {
         label: 'Add account', path: () => 'accounts', csrf: context.csrf,
         fields: [{ name: 'name', label: 'Name' },
                  { name: 'role', label: 'Role', options: rolesUpTo('admin') },
-                 { name: 'password', label: 'Password, 10 to 128 characters', type: 'password',
+                 { name: 'password', label: 'Password, at least 10 characters', type: 'password',
                    autocomplete: 'new-password' }],
         done: 'Added.', onDone: () => context.renew('accounts', 'audit'),
     });

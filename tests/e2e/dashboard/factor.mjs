@@ -91,7 +91,10 @@ async function turnOn(watched) {
 
 async function judgeRemoval(watched) {
     await press(watched, 'Turn off');
-    await watched.page.locator('dialog').getByRole('button', { name: 'Turn off' }).click();
+    await watched.page.locator('#factor .outcome[data-tone="bad"]').waitFor();
+    check('a session alone does not turn it off', true);
+    await watched.page.locator('#factor [name="password"]').fill(PASSWORD);
+    await press(watched, 'Turn off');
     await watched.waitForText('#session', 'Turned off.');
     await signOut(watched);
     await signIn(watched);
@@ -108,5 +111,5 @@ export async function judgeFactor({ node, url }, watched, browser) {
     await judgeRefused(other, 'the same code once more', code);
     await other.close();
     await judgeRemoval(watched);
-    watched.judgeQuiet('wrong codes', /status of 40[01]/);
+    watched.judgeQuiet('wrong codes', /status of 40[013]/);
 }

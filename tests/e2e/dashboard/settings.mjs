@@ -125,7 +125,13 @@ async function judgeViewer(scene, watched) {
                             (text) => text.includes('No tokens.'));
     checkEqual('the form is prefilled again',
                await watched.page.inputValue('#tokens [name="days"]'), '90');
+    await fill(watched, 'tokens', { label: 'typed and left' });
+    const left = () => watched.page.evaluate(() => [
+        ...[...document.querySelectorAll('.outcome, td')].map((each) => each.textContent),
+        ...[...document.querySelectorAll('[name="label"]')].map((each) => each.value)].join(''));
+    check('the page has results and rows of the account', await left() !== '');
     await judgeSignOut(watched);
+    checkEqual('none of them stays for the next one, not even hidden', await left(), '');
 }
 
 async function judgeOperator(watched) {

@@ -138,8 +138,59 @@ WORLD_TEST(second_factor_is_confirmed_asked_for_and_removed)
     assert_int_equal(client_post(ada, path, confirmation).status, 200);
     assert_int_equal(client_sign_in(again, "ada", PASSWORD, nullptr).status, 401);
     assert_int_equal(client_sign_in(again, "ada", PASSWORD, code_in(world, secret, 1)).status, 200);
-    assert_int_equal(client_send(again, HTTP_DELETE, path, nullptr).status, 200);
+    assert_int_equal(client_send(again, HTTP_DELETE, path, "{'password':'" PASSWORD "'}").status,
+                     200);
     assert_int_equal(client_sign_in(again, "ada", PASSWORD, nullptr).status, 200);
+}
+
+WORLD_TEST(session_alone_neither_removes_nor_replaces_its_second_factor)
+{
+    struct scene scene = scene_prepare(world);
+    struct client *ada = begin_as_ada(&scene);
+    const char *path = "accounts/ada/totp";
+    const char *secret = text_at(client_post(ada, path, "{}").json, "secret");
+    const char *used = world_text(world, "{'code':'%s'}", code_in(world, secret, 0));
+    assert_int_equal(client_post(ada, path, used).status, 200);
+    assert_int_equal(client_post(ada, path, "{}").status, 409);
+    const char *const wrong[] = {nullptr, "{}", "{'password':'not the password'}", used};
+    for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++)
+        assert_int_equal(client_send(ada, HTTP_DELETE, path, wrong[i]).status, 403);
+    int status = 403;
+    for (int i = 0; i < 20 && status == 403; i++)
+        status = client_send(ada, HTTP_DELETE, path, used).status;
+    assert_int_equal(status, 429);
+    world_advance(world, 20 * MINUTE);
+    assert_true(truth_at(client_read(ada, "session"), "has_totp"));
+    const char *fresh = world_text(world, "{'code':'%s'}", code_in(world, secret, 0));
+    assert_int_equal(client_send(ada, HTTP_DELETE, path, fresh).status, 200);
+    assert_false(truth_at(client_read(ada, "session"), "has_totp"));
+}
+
+WORLD_TEST(no_refusal_repeats_a_part_of_a_password)
+{
+    static const struct {
+        enum http_method method;
+        const char *path, *before, *after;
+    } requests[] = {
+        {HTTP_POST, "session", "{'name':'ada','password':'", "'}"},
+        {HTTP_POST, "session", "{'name':'", "','password':'x'}"},
+        {HTTP_POST, "session", "{'name':'ada','password':'x','code':'", "'}"},
+        {HTTP_POST, "accounts", "{'name':'tom','role':'viewer','password':'", "'}"},
+        {HTTP_PUT, "accounts/ada/password", "{'old':'x','password':'", "'}"},
+        {HTTP_PUT, "accounts/ada/password", "{'password':'long enough','old':'", "'}"},
+        {HTTP_DELETE, "accounts/ada/totp", "{'password':'", "'}"},
+        {HTTP_POST, "notifications/add", "{'url':'smtp://u:", "\\t@mail/u@example.org'}"},
+    };
+    struct scene scene = scene_prepare(world);
+    struct client *ada = begin_as_ada(&scene);
+    const char *const passwords[] = {world_text(world, "hush%0130d", 0), "hush\\tand a tab"};
+    for (size_t i = 0; i < 2 * sizeof(requests) / sizeof(requests[0]); i++) {
+        struct answer answer = client_send(ada, requests[i / 2].method, requests[i / 2].path,
+                                           world_text(world, "%s%s%s", requests[i / 2].before,
+                                                      passwords[i % 2], requests[i / 2].after));
+        assert_int_equal(answer.status, 400);
+        assert_null(strstr(answer.text, "hush"));
+    }
 }
 
 // A directory in the place of a file makes its writes fail.

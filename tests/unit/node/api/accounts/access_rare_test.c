@@ -191,8 +191,12 @@ UNIT_TEST(change_of_the_second_factor_ends_only_the_other_sessions_of_its_accoun
 
     totp_code(secret, fixture->now.wall.ms / 30000 + 1, code);
     assert_true(access_fixture_login(fixture, "alice", true, code, &there));
+    fixture->now.wall.ms += 30000;
+    totp_code(secret, fixture->now.wall.ms / 30000 + 1, code);
     change = access_fixture_as(fixture, &here.identity);
-    assert_true(access_fixture_save(fixture, access_totp_remove(fixture->access, change, "alice")));
+    assert_true(
+        access_fixture_save(fixture, access_totp_remove_end(fixture->access, change, "alice",
+                                                            &(struct password_job){}, code)));
     assert_false(is_signed_in(fixture, &there));
     assert_true(is_signed_in(fixture, &here) && is_signed_in(fixture, &bob));
 }
