@@ -50,7 +50,7 @@ set(LONG_WORLD_TESTS world_activity world_best_share world_borrowing world_built
   world_search_silent_sync world_search_split_old_tips world_search_two_upgrades
   world_search_unpaired world_split world_still_daemon world_surge world_tcp_join
   world_tried_devices world_upgrade world_upstream_failure world_vouched world_waiting
-  world_wrong_clock)
+  world_wrong_clock world_no_news_lost)
 
 # These need the most time under the sanitizers. Tests of foreign input do not belong here.
 set(SLOW_TESTS dht_test dht_mend_test dht_network_mend_test dht_gossip_mesh_test dht_sync_test
