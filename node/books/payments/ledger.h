@@ -171,7 +171,7 @@ struct ledger_lookout {
     int64_t lent_height; // of the tip that the borrowed template builds on; 0: there is none
 };
 // Vouches for blocks by the headers, and records the time that the node has watched. Call it about
-// once a second. It does nothing while a daemon of the coin works.
+// once a second. It vouches for nothing while a daemon of the coin works.
 void ledger_vouch(struct ledger *ledger, enum coin coin, const struct ledger_lookout *lookout,
                   int64_t now_s);
 // True while headers or a lender stand in for a daemon.

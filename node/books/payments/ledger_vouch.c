@@ -128,6 +128,17 @@ void ledger_take_lender_word(struct ledger *ledger, const struct hash256 *id, bo
         take_back(ledger, book, block);
 }
 
+// A daemon is asked only about heights that it has reached. One that gives templates is at most a
+// day behind, so a block far above it has a height that its lender has invented.
+static void take_back_invented(struct ledger *ledger, struct coin_book *book)
+{
+    const int64_t levels = OVERDUE_S / sharechain_pool(ledger->chain)->aux_chain->params.spacing;
+    for (size_t i = coin_book_index(book, book->tip.height + levels); i < book->blocks.count; i++) {
+        if (book->blocks.items[i]->state == BLOCK_VOUCHED)
+            take_back(ledger, book, book->blocks.items[i]);
+    }
+}
+
 // True if the records have the block's payments, or if it pays nothing.
 static bool is_decided(const struct ledger_block *block)
 {
@@ -209,6 +220,8 @@ void ledger_vouch(struct ledger *ledger, enum coin coin, const struct ledger_loo
     const bool was_on = vouching->is_on;
     vouching->is_on = lookout->lacks_daemon && !book->has_tip;
     vouching->is_watching &= vouching->is_on && lookout->sees_blocks;
+    if (coin == COIN_AUX && book->has_tip)
+        take_back_invented(ledger, book);
     if (!vouching->is_on)
         return;
     if (!was_on) {

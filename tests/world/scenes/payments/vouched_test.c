@@ -269,3 +269,21 @@ WORLD_TEST(pruned_full_node_checks_old_payments_and_overrules_the_lender)
     world_advance(world, 2 * ANSWER_MS);
     assert_same_files(&club, 3);
 }
+
+static void invent_height(struct block_template *lent)
+{
+    lent->height += 1000000;
+}
+
+WORLD_TEST(full_node_removes_a_payment_at_a_height_that_it_will_never_reach)
+{
+    struct club club = begin(world);
+    cheat_answer_aux_ids(club.founder, CHEAT_CONFIRMS_ALL);
+    cheat_lend_edited(club.founder, COIN_AUX, invent_height);
+    bury(&club, 1);
+    rig_submit(club.rig, SHARE_AUX_BLOCK);
+    bury(&club, 2 * MATURITY);
+    assert_contains(file_at(&club, club.friend).out, ",devchain-aux,1000002,");
+    add_full_nodes(&club);
+    assert_null(strstr(file_at(&club, club.friend).out, ",devchain-aux,1000002,"));
+}
