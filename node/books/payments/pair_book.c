@@ -98,9 +98,12 @@ static int compare_arrivals(const void *a, const void *b)
 
 bool pair_book_load(struct pair_book *book)
 {
-    if (!pair_records_each(book->store, RECORD_PAIR, COIN_OWN, nullptr, remember_own, book) ||
-        !pair_records_each(book->store, RECORD_PAIR_CHOICE, COIN_OWN, nullptr, list_choice, book) ||
-        !pair_records_each(book->store, RECORD_WAITING_PAIR, COIN_OWN, nullptr, list_waiting, book))
+    if (!pair_records_each(book->store, (struct pair_range){RECORD_PAIR, COIN_OWN, nullptr},
+                           remember_own, book) ||
+        !pair_records_each(book->store, (struct pair_range){RECORD_PAIR_CHOICE, COIN_OWN, nullptr},
+                           list_choice, book) ||
+        !pair_records_each(book->store, (struct pair_range){RECORD_WAITING_PAIR, COIN_OWN, nullptr},
+                           list_waiting, book))
         return false;
     if (book->waiting_count > 0)
         qsort((void *)book->waiting, book->waiting_count, sizeof(*book->waiting), compare_arrivals);
@@ -137,8 +140,10 @@ static enum found keep_if_paid(struct pair_book *book, const struct payee *pair,
     *is_paid = paid == FOUND_YES;
     if (paid != FOUND_YES)
         return paid;
-    if (!is_login(pair) && !pair_records_each(book->store, RECORD_FOREIGN_PAIR, COIN_AUX,
-                                              &pair->aux, count_pair, &others))
+    if (!is_login(pair) &&
+        !pair_records_each(book->store,
+                           (struct pair_range){RECORD_FOREIGN_PAIR, COIN_AUX, &pair->aux},
+                           count_pair, &others))
         return FOUND_LATER;
     if (others == PAIRS_KEPT_MAX)
         return FOUND_NO;
@@ -267,7 +272,8 @@ static enum found complete_pairs(struct pair_book *book, const struct script *au
     bool has_pair = false;
     for (size_t k = 0; k < sizeof(kinds) / sizeof(kinds[0]); k++) {
         struct pair_page list = {.count = 0};
-        if (!pair_records_each(book->store, kinds[k], COIN_AUX, aux, list_pair, &list))
+        if (!pair_records_each(book->store, (struct pair_range){kinds[k], COIN_AUX, aux}, list_pair,
+                               &list))
             return FOUND_LATER;
         for (size_t i = 0; i < list.count; i++)
             save(book, kinds[k], &list.items[i], 0);

@@ -126,8 +126,9 @@ static bool see_foreign(void *context, const struct payee *pair, uint64_t)
 static void list_records(struct pair_listing *listing, enum record_kind kind,
                          pair_record_visitor *see)
 {
-    if (!listing->has_ended && !pair_records_each(listing->book->store, kind, listing->coin,
-                                                  listing->script, see, listing))
+    if (!listing->has_ended &&
+        !pair_records_each(listing->book->store,
+                           (struct pair_range){kind, listing->coin, listing->script}, see, listing))
         listing->is_late = true;
 }
 

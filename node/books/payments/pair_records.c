@@ -111,16 +111,17 @@ static bool visit(void *context, struct bytes_view key, struct bytes_view value)
     return !is_valid || walk->visitor(walk->context, &pair, number);
 }
 
-bool pair_records_each(struct store *store, enum record_kind kind, enum coin coin,
-                       const struct script *script, pair_record_visitor *visitor, void *context)
+bool pair_records_each(struct store *store, struct pair_range range, pair_record_visitor *visitor,
+                       void *context)
 {
-    struct pair_walk walk = {kind, coin == COIN_AUX, visitor, .context = context};
+    struct pair_walk walk = {range.kind, range.coin == COIN_AUX, visitor, .context = context};
     struct buffer prefix = BUFFER_ON_STACK(KEY_SIZE_MAX);
-    if (script != nullptr)
-        write_script(&prefix, script);
+    if (range.script != nullptr)
+        write_script(&prefix, range.script);
     do {
         const struct pair_walk last = walk;
-        const struct record_walk batch = {.kind = walk.is_reverse ? reverse_of(kind) : kind,
+        const struct record_walk batch = {.kind =
+                                              walk.is_reverse ? reverse_of(walk.kind) : walk.kind,
                                           .prefix = buffer_view(&prefix),
                                           .from = {last.next, last.next_size},
                                           .count_max = RECORDS_AT_ONCE + 1,

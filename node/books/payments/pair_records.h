@@ -29,11 +29,16 @@ enum found pair_records_find(struct store *store, enum record_kind kind, const s
 enum found pair_records_find_payout(struct store *store, enum record_kind kind,
                                     const struct script *payout);
 
+// The pairs of a kind in which `script` is that of `coin`, or with nullptr all of them.
+struct pair_range {
+    enum record_kind kind;
+    enum coin coin;
+    const struct script *script;
+};
 // May read the store. Returns false to end the walk.
 typedef bool pair_record_visitor(void *context, const struct payee *pair, uint64_t number);
-// Visits the pairs in which `script` is that of `coin`, or with nullptr all pairs. It leaves out
-// those without an auxiliary address. False if a read is pending.
-bool pair_records_each(struct store *store, enum record_kind kind, enum coin coin,
-                       const struct script *script, pair_record_visitor *visitor, void *context);
+// Leaves out the pairs without an auxiliary address. False if a read is pending.
+bool pair_records_each(struct store *store, struct pair_range range, pair_record_visitor *visitor,
+                       void *context);
 
 #endif
