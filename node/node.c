@@ -1,6 +1,7 @@
 #include "node/node.h"
 #include <stdlib.h>
 #include "node/api/accounts/access.h"
+#include "node/api/accounts/owner_history.h"
 #include "node/api/actions/http_port.h"
 #include "node/api/actions/action.h"
 #include "node/api/backup/overrides.h"
@@ -371,6 +372,16 @@ static void copy_proxy(const struct node_options *options)
                   LOG_TEXT("reason", error.text));
 }
 
+// On a full disk, the next start notes the change.
+static void follow_settings(const struct node_options *options)
+{
+    struct error error;
+    const struct hash256 settings = owner_history_hash(options->config, options->pool);
+    if (!owner_history_follow(options->config->data, &settings, &error))
+        log_event(options->log, LOG_WARN, "config", "history of changes not updated",
+                  LOG_TEXT("reason", error.text));
+}
+
 struct node *node_new(const struct node_options *options, struct error *error)
 {
     struct node *node = memory_new(1, sizeof(*node));
@@ -384,6 +395,7 @@ struct node *node_new(const struct node_options *options, struct error *error)
         return nullptr;
     }
     backup_overrides_remove(options->config, options->log);
+    follow_settings(options);
     data_store_end_start(&node->data);
     node->read_timer = net_timer_new(options->loop, on_read_timer, node);
     net_loop_each_turn(options->loop, on_turn_ended, node);

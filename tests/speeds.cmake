@@ -15,8 +15,9 @@
 set(MEDIUM_TESTS coin_block_template_sorted_test stratum_connections_proxy_test
   stratum_devices_screening_test world_backup world_cash world_commands world_invitation
   world_flawed_pool world_openapi world_payee
-  world_power.extended world_power.standard world_restore world_shares.extended
-  world_shares.standard world_traces world_upload world_verdict world_visitors)
+  world_power.extended world_power.standard world_restore world_restore_sides
+  world_shares.extended world_shares.standard world_traces world_upload world_verdict
+  world_visitors)
 
 # A world test belongs in this list if its subject is malformed or hostile input.
 set(LONG_TESTS chain_port_headers_test dht_network_test dht_sync_hostile_test documents_workers_test
@@ -31,7 +32,8 @@ set(LONG_TESTS chain_port_headers_test dht_network_test dht_sync_hostile_test do
   world_upstream_login world_rpc_threads)
 
 # Sanitizers make whole nodes four times slower.
-set(LONG_WORLD_TESTS world_activity world_best_share world_borrowing world_built_in world_cash_work
+set(LONG_WORLD_TESTS world_restore_newer
+  world_activity world_best_share world_borrowing world_built_in world_cash_work
   world_certificate world_chain_payments world_checklist world_choice world_club world_crash_alert
   world_credit world_daemon_progress world_day_miner world_dogecoin_login world_expiry
   world_fallback world_fault_report world_first_sync world_guests_news world_healing world_heat

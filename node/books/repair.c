@@ -64,7 +64,7 @@ static bool read_marks(struct repair *repair)
     return true;
 }
 
-bool repair_open(struct repair *repair)
+static bool read_last(struct repair *repair)
 {
     struct buffer value = BUFFER_ON_STACK(VALUE_SIZE);
     enum found found = record_get(repair->store, RECORD_REPAIRED, RECORD_NO_KEY, &value);
@@ -72,7 +72,18 @@ bool repair_open(struct repair *repair)
     repair_fields(&codec, repair);
     if (!codec_is_ok(&codec))
         repair->at_s = 0;
-    return found != FOUND_LATER && read_marks(repair);
+    return found != FOUND_LATER;
+}
+
+bool repair_open(struct repair *repair)
+{
+    return read_last(repair) && read_marks(repair);
+}
+
+int64_t repair_last_loss_s(struct store *store)
+{
+    struct repair repair = {.store = store};
+    return read_last(&repair) && repair.has_lost_own ? repair.at_s : 0;
 }
 
 static void renew(struct repair *repair, struct ledger *ledger, struct now now)

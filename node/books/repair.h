@@ -39,6 +39,8 @@ void repair_follow(struct repair *repair, struct ledger *ledger, struct now now)
 bool repair_is_due(const struct repair *repair);
 // True if the last repair, however long ago, may have lost records that no peer can supply.
 bool repair_may_have_lost(const struct repair *repair);
+// The time of the last repair of this store, if it may have lost such records; otherwise 0.
+int64_t repair_last_loss_s(struct store *store);
 // True for a week after a repair.
 bool repair_is_recent(const struct repair *repair, struct now now);
 

@@ -20,6 +20,15 @@ void config_setup_remove(struct config *setup, const char *key)
     setup->given[config_row_index(row)] = CONFIG_LAYER_DEFAULT;
 }
 
+bool config_setup_is_empty(const struct config *setup)
+{
+    for (size_t i = 0; config_row(i) != nullptr; i++) {
+        if (setup->given[i] == CONFIG_LAYER_SETUP)
+            return false;
+    }
+    return true;
+}
+
 bool config_setup_set(struct config *setup, const char *key, const char *value, struct error *wrong)
 {
     const struct config_row *row = config_row_find(key);

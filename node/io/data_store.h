@@ -12,6 +12,9 @@
 // An empty marker file in the data directory. It exists from the restore of a backup until the next
 // start.
 #define DATA_STORE_RESTORED_FILE "restored"
+// The start turns that file into a RECORD_RESTORED without a key. A second one, with this key, says
+// that the restore has kept this data directory's own records of notifications.
+#define DATA_STORE_OWN_NEWS ((struct bytes_view){(const uint8_t *)"n", 1})
 // A marker file that exists while records cannot be written because the disk is full. If it exists
 // at a start, these records were lost. It is empty, so even a full disk usually has room for it.
 #define DATA_STORE_UNSAVED_FILE "unsaved"

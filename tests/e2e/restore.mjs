@@ -174,11 +174,20 @@ async function judgeKill() {
     await judgeKilledUpload(node, backup);
 }
 
-// The folder restore.ready is what a complete upload leaves for the next start.
-async function judgeKilledUpload(node, backup) {
-    const source = folder('uploaded'), ready = join(node.data, 'restore.ready');
-    await shoal('restore', backup, '--data', source);
+// The folder restore.ready is what a complete upload of another node leaves for the next start.
+async function leaveUpload(node, source) {
+    const ready = join(node.data, 'restore.ready');
     await shoal('backup', ready, '--data', source);
+    writeFileSync(join(ready, 'restore.client'), JSON.stringify({
+        name: 'ada', token: '', address: '', proxy: '', new_identity: false, take: 0, age: 1,
+        kept: 0, has_other_pool: false, pool: '0'.repeat(64) }));
+    return ready;
+}
+
+async function judgeKilledUpload(node, backup) {
+    const source = folder('uploaded');
+    await shoal('restore', backup, '--data', source);
+    await leaveUpload(node, source);
     node.flags.pool = join(RELEASED, 'pool');
     node.through = ['strace', ...KILL_IN_RESTORE];
     node.launch();
@@ -197,9 +206,8 @@ async function judgeKilledUpload(node, backup) {
 
 // A power failure has damaged the upload that the start finds.
 async function judgeDamagedUpload(node, source) {
-    const ready = join(node.data, 'restore.ready');
     await node.process.stop();
-    await shoal('backup', ready, '--data', source);
+    const ready = await leaveUpload(node, source);
     truncateSync(join(ready, 'pool'), 1);
     const empty = folder('damaged-upload');
     cpSync(ready, join(empty, 'restore.ready'), { recursive: true });
@@ -231,7 +239,7 @@ async function judgeMisfit() {
           [`stratum-listen: this machine cannot listen on ${taken}`, 'http-listen: this machine',
            '/nowhere/cert.pem', `${data}/setup.conf`].every((words) => error.includes(words)) &&
           !error.includes('peer-listen'), error);
-    const own = await shoal('restore', backup, '--data', data, '--replace',
+    const own = await shoal('restore', backup, '--data', data, '--replace', '--all',
                             `--stratum-listen=127.0.0.1:${free}`, '--http-tls-cert=');
     check('but not if this machine has other values',
           own.code === 0 && !/stratum-listen: |nowhere/.test(own.error), own.error);
@@ -381,8 +389,15 @@ async function judgeSettings(watched, fresh, saved) {
     writeFileSync(extra, 'changed');
     await watched.page.goto(`${fresh.url}?again#/settings/backup`);
     await signIn(watched, 'ada', ADMIN_PASSWORD);
+    await upload(watched, saved);
+    await watched.waitForText('dialog.question', 'stay as they are. The pool stays');
+    await watched.judgeLayout('the question before a restore');
+    await watched.page.locator('dialog.question [value="no"]').click();
+    await watched.waitForText('#restore-form', 'Nothing was changed');
+    checkEqual('a refused question changes nothing', readFileSync(extra, 'utf8'), 'changed');
     await watched.page.check('#restore-all');
     await upload(watched, saved);
+    await watched.waitForText('dialog.question', 'come from the backup');
     await watched.page.locator('dialog.question [value="yes"]').click();
     await waitFor('the restore', WAIT_S, () => existsSync(extra) && statSync(extra).size > 100);
     await waitFor('the node', WAIT_S,
@@ -428,7 +443,7 @@ async function judgeBrowser(browser) {
     checkEqual('all payments are there', restored.payments.join(), payments.join());
     checkEqual('all settings are there', restored.settings.filter((line) => !/= $/.test(line))
         .sort().join(), ['address = nas.example:3333', 'coin-price = 7',
-                         `daemon = ${scene.daemon.url}`, 'first-node = 1', 'host = nas.example',
+                         `daemon = ${scene.daemon.url}`, 'first-node = 0', 'host = nas.example',
                          'power-price = 0.25', 'url = stratum+tcp://127.0.0.1:1'].join());
     checkEqual('the audit log has the restore', lastAudited(fresh),
                'restore setup page 127.0.0.1');

@@ -133,16 +133,17 @@ static void join(const uint8_t *data, size_t size)
     struct backup_files files = {.count = 0};
     backup_part_name(1, name);
     scratch_write(name, data, size);
-    int joined = open(scratch_path(DATA "/joined", path), O_RDWR | O_CREAT | O_EXCL, 0600);
-    unlink(path);
-    if (joined < 0 || !backup_measure(scratch_folder(), backup_files_add(&files, name), &error))
+    if (mkdir(scratch_path(DATA "/joined", folder), 0700) != 0 ||
+        !backup_measure(scratch_folder(), backup_files_add(&files, name), &error))
         abort();
-    if (backup_parts_join(scratch_folder(), &files, scratch_path(DATA, folder), dup(joined),
-                          &error))
+    if (backup_parts_build(scratch_folder(), &files, folder, &error)) {
+        int joined = open(scratch_path(DATA "/joined/" BACKUP_STORE, path), O_RDONLY);
         assert(store_lmdb_is_intact(joined));
-    else
+        close(joined);
+    } else {
         assert(strstr(error.text, name) != nullptr);
-    close(joined);
+    }
+    backup_remove_folder(folder);
     backup_files_clear(&files);
 }
 

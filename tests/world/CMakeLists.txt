@@ -214,7 +214,7 @@ add_story(stranger 15400031 1ffffffffffe00000000 --main-rules)
 #   store/lmdb.c: lmdb_copy passes nullptr for `first`
 add_story(117 117 ${by_seed})
 # A restored node announces payments again.
-#   paid_marks.c: paid_marks_note_restore does nothing
+#   paid_marks.c: paid_marks_note_restore does nothing, and so does keep_news of backup/records.c
 add_story(16 16 ${by_seed})
 # So does a node whose repair has lost the marks of its payments.
 #   notify.c: no call of note_lost_marks

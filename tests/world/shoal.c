@@ -353,6 +353,12 @@ void shoal_kill(struct shoal *shoal)
     on_stopped(shoal->running);
 }
 
+void shoal_lose_data(struct shoal *shoal)
+{
+    assert_null(shoal->running);
+    backup_remove_folder(shoal->data);
+}
+
 size_t shoal_kills(const struct shoal *shoal)
 {
     return shoal->host->kills;

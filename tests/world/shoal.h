@@ -37,7 +37,9 @@ void shoal_start(struct shoal *shoal);
 void shoal_stop(struct shoal *shoal);          // SIGTERM; advances until the node has ended
 void shoal_kill(struct shoal *shoal);          // SIGKILL: what was not committed is lost
 size_t shoal_kills(const struct shoal *shoal); // so far
-void shoal_reload(struct shoal *shoal);        // SIGHUP
+// Deletes the data directory of a stopped node, so that a restore finds a new machine.
+void shoal_lose_data(struct shoal *shoal);
+void shoal_reload(struct shoal *shoal); // SIGHUP
 // Asks for a live upgrade and advances until it has ended. True if a new process has taken over.
 bool shoal_upgrade(struct shoal *shoal);
 // True while a live upgrade is under way.

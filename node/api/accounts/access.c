@@ -45,6 +45,7 @@ static bool open_parts(struct access *access, const char *data, struct error *er
     char path[AUDIT_PATH_SIZE];
     if (!take_lock(access, data, error))
         return false;
+    snprintf(access->data, sizeof(access->data), "%s", data);
     snprintf(access->path, sizeof(access->path), "%s/accounts.json", data);
     access->book = access_book_read(access->path, access->env->log, error);
     if (access->book == nullptr)

@@ -15,6 +15,7 @@
 #include "node/api/accounts/password.h"
 #include "node/api/routing/route.h"
 #include "node/api/accounts/totp.h"
+#include "node/base/encoding/hash.h"
 #include "node/base/env.h"
 #include "node/base/error.h"
 #include "node/io/private_file.h"
@@ -95,6 +96,10 @@ struct access_change {
     char what[ACCESS_WHAT_SIZE];
     struct access_book *book;              // the new accounts.json; nullptr: it stays as it is
     char prepared[PRIVATE_FILE_PATH_SIZE]; // a file that awaits private_file_commit; "": none
+    // For owner_history.h: whether the change is one of the owner's, and the hash of the settings
+    // after it, or zero. New settings count by their hash.
+    bool is_owners;
+    struct hash256 settings;
     // The change takes effect even if the disk write fails; its audit line then goes to the node's
     // log. Only for the steps to a backup, which an owner needs most when the disk is full or
     // failing.

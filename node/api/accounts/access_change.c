@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 #include "node/api/accounts/access_state.h"
+#include "node/api/accounts/owner_history.h"
 #include "node/io/private_file.h"
 #include "node/base/memory.h"
 
@@ -29,6 +30,8 @@ struct access_book *access_change_begin(const struct access *access)
 bool access_change_plan(struct access_change *change, struct access_book *book, const char *action,
                         const char *what)
 {
+    // A sign-in saves the use of a one-time code, which is no change of the owner's.
+    change->is_owners |= book != nullptr && strcmp(action, "session") != 0;
     change->book = book;
     change->action = action;
     snprintf(change->what, sizeof(change->what), "%s", what);
@@ -59,8 +62,8 @@ static bool commit_prepared(struct access_change *change)
 
 // First writes the new file and the audit line, which can fail on a full disk, then renames the
 // file, which cannot.
-bool access_change_save(const struct access *access, struct access_change *change,
-                        struct net_call *call)
+static bool save_files(const struct access *access, struct access_change *change,
+                       struct net_call *call)
 {
     struct api_problem *problem = &change->problem;
     bool has_book = change->book != nullptr;
@@ -82,6 +85,22 @@ bool access_change_save(const struct access *access, struct access_change *chang
         return true;
     return take_back(access, change,
                      "failed: accounts.json could not be replaced; nothing was changed");
+}
+
+// The id comes first, so that no crash leaves a change without one. The hash can follow, because
+// the next start compares it, too.
+bool access_change_save(const struct access *access, struct access_change *change,
+                        struct net_call *call)
+{
+    struct error error;
+    if (change->is_owners && !owner_history_note(access->data, &error))
+        return api_problem_set(&change->problem, 503, nullptr, "Nothing was changed: %s",
+                               error.text);
+    if (!save_files(access, change, call))
+        return false;
+    if (!hash_is_zero(&change->settings))
+        (void)owner_history_follow(access->data, &change->settings, &error);
+    return true;
 }
 
 void access_change_apply(struct access *access, struct access_change *change)

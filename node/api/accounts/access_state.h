@@ -11,6 +11,7 @@
 #include "node/base/error.h"
 #include "node/base/collections/ring.h"
 #include "node/io/net/lane.h"
+#include "node/config/config.h"
 
 #define ACCESS_HASH_SIZE     32
 #define ACCESS_TOKEN_ID_SIZE 17
@@ -74,6 +75,7 @@ struct access_tasks {
 
 struct access {
     const struct env *env;
+    char data[CONFIG_TEXT_SIZE]; // the data directory
     char path[ACCESS_PATH_SIZE]; // path of accounts.json
     int lock;                    // a file that is locked until access_close
     struct access_book *book;

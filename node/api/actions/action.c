@@ -74,6 +74,7 @@ static bool check(struct access_task *task)
         return true;
     }
     (action->describe != nullptr ? action->describe : write_what)(operation, what);
+    task->change.is_owners = action->is_owners;
     if (action->check == nullptr || action->check(operation))
         return access_change_plan(&task->change, nullptr, action->route.name, what);
     struct error result = task->change.problem.detail;

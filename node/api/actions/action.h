@@ -48,6 +48,7 @@ struct action {
     bool has_secret;        // the parameters are not written to logs
     bool is_for_miners;     // a ban of miners, not of peers
     bool is_notice;         // changes nothing, so no log has a line about it
+    bool is_owners;         // changes records of SIDE_OWNER (api/backup/records.h)
     const struct settings_card *card;
     // Does what must precede the task, and then runs it. nullptr: the task runs at once.
     void (*begin)(struct operation *operation);

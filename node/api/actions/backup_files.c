@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include "node/api/accounts/owner_history.h"
 #include "node/api/accounts/access.h"
 #include "node/base/json/json.h"
 #include "node/base/memory.h"
@@ -52,7 +53,8 @@ const char *backup_node_file(size_t index)
                                         BACKUP_AUDIT_OLD,
                                         BACKUP_LOCKOUTS,
                                         V2_SERVER_KEY_FILE_NAME,
-                                        V2_CERTIFICATE_FILE_NAME};
+                                        V2_CERTIFICATE_FILE_NAME,
+                                        OWNER_HISTORY_FILE};
     return index < sizeof(names) / sizeof(names[0]) ? names[index] : nullptr;
 }
 

@@ -100,6 +100,7 @@ const struct action action_peers_ban = {
               .problems = {409}},
     .check = check_ban,
     .apply = ban,
+    .is_owners = true,
 };
 
 const struct action action_miners_ban = {
@@ -117,6 +118,7 @@ const struct action action_miners_ban = {
     .is_for_miners = true,
     .check = check_ban,
     .apply = ban,
+    .is_owners = true,
 };
 
 static const struct api_parameter unban_parameters[] = {
@@ -182,6 +184,7 @@ const struct action action_peers_unban = {
               .problems = {404, 409}},
     .check = check_unban,
     .apply = unban,
+    .is_owners = true,
 };
 
 const struct action action_miners_unban = {
@@ -197,4 +200,5 @@ const struct action action_miners_unban = {
     .is_for_miners = true,
     .check = check_unban,
     .apply = unban,
+    .is_owners = true,
 };

@@ -80,6 +80,7 @@ const struct action action_pairs_add = {
               .problems = {409}},
     .check = check,
     .apply = apply,
+    .is_owners = true,
 };
 
 const struct action action_pairs_remove = {
@@ -96,4 +97,5 @@ const struct action action_pairs_remove = {
               .problems = {404, 409}},
     .check = check,
     .apply = apply,
+    .is_owners = true,
 };

@@ -88,6 +88,7 @@ const struct action action_notifications_add = {
     .has_secret = true,
     .check = check_receiver,
     .apply = add_receiver,
+    .is_owners = true,
 };
 
 static const struct api_parameter receiver_id_parameters[] = {
@@ -123,6 +124,7 @@ const struct action action_notifications_remove = {
               .problems = {404, 409}},
     .check = check_remove_receiver,
     .apply = remove_receiver,
+    .is_owners = true,
 };
 
 static bool check_test_receiver(struct operation *operation)

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include "node/api/accounts/owner_history.h"
 #include "node/base/memory.h"
 #include "node/config/table.h"
 #include "node/io/pool/earlier.h"
@@ -121,6 +122,8 @@ static bool check(struct operation *operation)
     *problem = files->problem;
     if (problem->status != 0)
         return false;
+    operation->task.change.settings =
+        owner_history_hash(&files->fresh, operation->actions->core->pool);
     // New seeds, pools and receivers would otherwise be contacted without the new proxy.
     return strcmp(files->fresh.proxy, operation->actions->config->proxy) == 0 ||
            api_problem_set(problem, 409, nullptr,

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/api/accounts/owner_history.h"
 #include "node/api/actions/table.h"
 #include "node/api/settings/settings.h"
 #include "node/base/memory.h"
@@ -166,6 +167,7 @@ static bool check(struct operation *operation)
                                "ended.");
     snprintf(operation->task.change.prepared, sizeof(operation->task.change.prepared), "%s",
              change->path);
+    operation->task.change.settings = owner_history_hash(&change->fresh, &change->pool);
     return true;
 }
 

@@ -99,12 +99,22 @@ static bool is_authority(const struct unlisted_backup *, const struct buffer *te
     return is_good;
 }
 
-static bool is_certificate(const struct unlisted_backup *, const struct buffer *text)
+bool backup_check_certificate(const char *folder)
 {
-    struct tls_identity *identity = tls_identity_parse(text);
+    struct buffer text;
+    struct error ignored;
+    struct tls_identity *identity = backup_read(folder, MINERS_TLS_FILE_NAME, &text, &ignored)
+                                        ? tls_identity_parse(&text)
+                                        : nullptr;
     bool is_good = identity != nullptr;
     tls_identity_unref(identity);
+    secret_clear(&text);
     return is_good;
+}
+
+static bool is_certificate(const struct unlisted_backup *backup, const struct buffer *)
+{
+    return backup_check_certificate(backup->folder);
 }
 
 bool backup_check_accounts(const char *folder, size_t *accounts_count)
@@ -284,6 +294,17 @@ bool backup_check(const char *folder, struct backup_document *document, struct e
     const struct unlisted_backup unlisted = {folder, document, &pool};
     return document->has_files ? check_listed(folder, &document->files, error)
                                : check_unlisted(&unlisted, error);
+}
+
+bool backup_check_pool(const char *folder, struct backup_document *document, struct pool *pool,
+                       struct error *error)
+{
+    struct buffer text;
+    bool is_good = backup_read(folder, BACKUP_POOL, &text, error) &&
+                   (is_pool(&(struct unlisted_backup){folder, document, pool}, &text) ||
+                    refuse(folder, BACKUP_POOL, "is damaged", error));
+    buffer_clear(&text);
+    return is_good;
 }
 
 bool backup_check_usable(const char *folder, struct backup_document *document, struct pool *pool,

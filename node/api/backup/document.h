@@ -11,8 +11,6 @@ struct backup_document {
     uint64_t store_bytes;
     bool has_files; // false for backups of earlier releases, which list no files
     struct backup_files files;
-    bool wants_new_identity; // not in the file: the uploader has asked for it
-    unsigned kept;           // not in the file: the parts that the restore leaves alone (kept.h)
 };
 
 // False with an error. The caller clears document->files in any case.

@@ -1,12 +1,9 @@
 #include "node/api/backup/parts.h"
 #include <sodium.h>
-#include <sys/stat.h>
-#include <unistd.h>
 #include "node/api/backup/check.h"
 #include "sharechain/store/copy.h"
 
-#define WORK_FOLDER "restore.new"
-#define WAIT_MS     60000 // a slow disk may need seconds for a commit, a broken one never ends it
+#define WAIT_MS 60000 // a slow disk may need seconds for a commit, a broken one never ends it
 
 // Checks the part again: a failing disk can return other bytes at each read.
 static bool apply_part(const char *from, const struct backup_file *file, struct store *store,
@@ -46,24 +43,4 @@ bool backup_parts_build(const char *from, const struct backup_files *files, cons
                    apply_part(from, &files->items[i], store, error);
     (void)store_close(store);
     return is_built;
-}
-
-bool backup_parts_join(const char *from, const struct backup_files *files, const char *data, int to,
-                       struct error *error)
-{
-    char work[BACKUP_PATH_SIZE];
-    struct backup_file joined = {.name = BACKUP_STORE};
-    backup_path(data, WORK_FOLDER, work);
-    backup_remove_folder(work); // left by an interrupted restore
-    backup_use_rights_of(data);
-    bool is_joined = mkdir(work, 0700) == 0 || backup_fail("create", data, WORK_FOLDER, error);
-    backup_use_own_rights();
-    if (is_joined && backup_parts_build(from, files, work, error)) {
-        is_joined = backup_copy(work, &joined, to, error);
-    } else {
-        is_joined = false;
-        close(to);
-    }
-    backup_remove_folder(work);
-    return is_joined;
 }

@@ -8,9 +8,5 @@
 // Makes BACKUP_STORE in `folder` from the parts among `files` of the backup `from`.
 bool backup_parts_build(const char *from, const struct backup_files *files, const char *folder,
                         struct error *error);
-// Like backup_parts_build, but copies the store to the descriptor `to`, which it closes. Works in a
-// folder below `data`, which it removes again.
-bool backup_parts_join(const char *from, const struct backup_files *files, const char *data, int to,
-                       struct error *error);
 
 #endif

@@ -2,18 +2,23 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include "node/base/memory.h"
+#include "node/io/descriptor.h"
 #include "sharechain/store/copy.h"
 #include "sharechain/store/lmdb_lock.h"
 
 // The journal has a line for each file: one of these characters, then the name.
 #define EXISTED '='
 #define CREATED '+'
+#define MOVED   '>' // the new name follows after a space
+
+#define EARLIER_STORE BACKUP_CHAIN "/????????????????.mdb*"
 
 #define ACCOUNTS_LOCK "accounts.lock"
 
@@ -25,6 +30,7 @@ struct replacement {
     struct lmdb_lock chain; // holds the lock of the store
     int accounts_lock;
     struct backup_files added, removed;
+    char moved_from[BACKUP_NAME_SIZE], moved_to[BACKUP_NAME_SIZE]; // "": no store moves
 };
 
 static void path_of(const char *data, const char *name, const char *ending,
@@ -117,6 +123,20 @@ static bool delete_leftovers(const char *data, struct error *error)
                                             : backup_fail("delete", data, "*.shoal-*", error);
 }
 
+static bool is_name(const char *name)
+{
+    return backup_is_file_name(name) || fnmatch(EARLIER_STORE, name, FNM_PATHNAME) == 0;
+}
+
+static bool move_back(const char *data, char *names, struct error *error)
+{
+    char *to = strchr(names, ' ');
+    if (to == nullptr)
+        return true;
+    *to++ = '\0';
+    return !is_name(names) || !is_name(to) || move(data, "", to, names, error);
+}
+
 // Puts the old files back, as the journal lists them. Can be repeated after an interruption.
 static bool undo(const char *data, struct error *error)
 {
@@ -128,10 +148,12 @@ static bool undo(const char *data, struct error *error)
             continue;
         journal.data[end] = '\0';
         at = end + 1;
-        if (line[0] == EXISTED && backup_is_file_name(line + 1))
+        if (line[0] == EXISTED && is_name(line + 1))
             is_undone = move(data, line + 1, BACKUP_REPLACED, "", error);
-        else if (line[0] == CREATED && backup_is_file_name(line + 1))
+        else if (line[0] == CREATED && is_name(line + 1))
             is_undone = move(data, line + 1, "", nullptr, error);
+        else if (line[0] == MOVED)
+            is_undone = move_back(data, line + 1, error);
     }
     buffer_clear(&journal);
     return is_undone && sync_folders(data, error) && move(data, BACKUP_JOURNAL, "", nullptr, error);
@@ -183,6 +205,49 @@ int replacement_add(struct replacement *replacement, const char *name, struct er
     return backup_create(replacement->data, staged, error);
 }
 
+bool replacement_write(struct replacement *replacement, const char *name, const struct buffer *text,
+                       struct error *error)
+{
+    int file = replacement_add(replacement, name, error);
+    if (file < 0)
+        return false;
+    errno = EFBIG;
+    bool is_written =
+        (!text->failed && descriptor_write_all(file, text->data, text->size) && fsync(file) == 0) ||
+        backup_fail("write", replacement->data, name, error);
+    close(file);
+    return is_written;
+}
+
+bool replacement_has(const struct replacement *replacement, const char *name)
+{
+    return backup_files_find(&replacement->added, name) != nullptr;
+}
+
+bool replacement_adopt(struct replacement *replacement, const char *name, const char *path,
+                       struct error *error)
+{
+    char staged[BACKUP_PATH_SIZE];
+    path_of(replacement->data, name, BACKUP_STAGED, staged);
+    backup_files_add(&replacement->added, name);
+    backup_use_rights_of(replacement->data);
+    bool is_moved =
+        rename(path, staged) == 0 || backup_fail("create", replacement->data, name, error);
+    backup_use_own_rights();
+    return is_moved;
+}
+
+void replacement_move(struct replacement *replacement, const char *from, const char *to)
+{
+    snprintf(replacement->moved_from, sizeof(replacement->moved_from), "%s", from);
+    snprintf(replacement->moved_to, sizeof(replacement->moved_to), "%s", to);
+}
+
+const char *replacement_folder(const struct replacement *replacement)
+{
+    return replacement->data;
+}
+
 void replacement_remove(struct replacement *replacement, const char *name)
 {
     backup_files_add(&replacement->removed, name);
@@ -209,6 +274,8 @@ static bool write_journal(const struct replacement *replacement, struct error *e
 {
     const char *data = replacement->data;
     struct buffer journal = buffer_init(BACKUP_SMALL_MAX);
+    if (replacement->moved_from[0] != '\0')
+        write_format(&journal, "%c%s %s\n", MOVED, replacement->moved_from, replacement->moved_to);
     bool is_written = write_lines(data, &replacement->added, &journal, error) &&
                       write_lines(data, &replacement->removed, &journal, error) &&
                       backup_write(data, BACKUP_JOURNAL, &journal, error);
@@ -223,6 +290,8 @@ bool replacement_commit(struct replacement *replacement, struct error *error)
     if (!write_journal(replacement, error))
         return false;
     if (sync_folders(data, error) &&
+        (replacement->moved_from[0] == '\0' ||
+         move(data, "", replacement->moved_from, replacement->moved_to, error)) &&
         move_all(data, &replacement->added, "", BACKUP_REPLACED, error) &&
         move_all(data, &replacement->removed, "", BACKUP_REPLACED, error) &&
         sync_folders(data, error) &&

@@ -19,8 +19,18 @@ struct replacement;
 
 // Locks store and accounts, which fails if a node runs. Borrows `data`.
 struct replacement *replacement_open(const char *data, struct error *error);
+const char *replacement_folder(const struct replacement *replacement); // `data`
 // Returns a descriptor for the new content of a file. The caller writes, syncs and closes it.
 int replacement_add(struct replacement *replacement, const char *name, struct error *error);
+// Like replacement_add, for a small file.
+bool replacement_write(struct replacement *replacement, const char *name, const struct buffer *text,
+                       struct error *error);
+bool replacement_has(const struct replacement *replacement, const char *name); // is it added?
+// Like replacement_add, but takes over a synced file on the same disk.
+bool replacement_adopt(struct replacement *replacement, const char *name, const char *path,
+                       struct error *error);
+// The commit first gives this store, if it exists, the unused name `to`. Only one store can move.
+void replacement_move(struct replacement *replacement, const char *from, const char *to);
 // The commit removes this file, if it exists.
 void replacement_remove(struct replacement *replacement, const char *name);
 bool replacement_commit(struct replacement *replacement, struct error *error);

@@ -2,31 +2,20 @@
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
+#include "node/api/accounts/owner_history.h"
 #include "node/api/backup/check.h"
-#include "node/api/backup/kept.h"
 #include "node/api/backup/overrides.h"
-#include "node/api/backup/parts.h"
 #include "node/api/backup/settings.h"
-#include "node/api/backup/replacement.h"
+#include "node/api/backup/stores.h"
 #include "node/config/setup.h"
 #include "node/io/data_store.h"
 #include "node/io/file_system.h"
 #include "node/io/net/loop.h"
-#include "node/mining/miners/v2_keys.h"
-#include "node/mining/miners/tls.h"
 #include "node/mining/swarm/identity_file.h"
-
-struct restoration {
-    const char *from, *data;
-    const struct backup_document *document;
-    const struct config *own;
-    struct replacement *replacement;
-    struct error *error;
-};
 
 // Writes the first lines of the restored settings. They set the path of the pool file, which a
 // backup omits.
-static bool begin_config(struct restoration *restore, int file)
+static bool begin_config(const struct restoration *restore, int file, struct error *error)
 {
     if (dprintf(file,
                 BACKUP_OVERRIDES_DUE
@@ -34,87 +23,102 @@ static bool begin_config(struct restoration *restore, int file)
                 "environment variables and\n# flags override it.\npool = \"./%s\"\n",
                 BACKUP_POOL) > 0)
         return true;
-    backup_fail("write", restore->data, CONFIG_SETUP_FILE, restore->error);
+    backup_fail("write", replacement_folder(restore->replacement), CONFIG_SETUP_FILE, error);
     close(file);
     return false;
 }
 
 // Checks the file again: a failing disk can return other bytes at each read.
-static bool stage_file(struct restoration *restore, const struct backup_file *file)
+static bool stage_file(const struct restoration *restore, const struct backup_file *file,
+                       struct error *error)
 {
     struct backup_file copied = *file;
-    int to = replacement_add(restore->replacement, file->name, restore->error);
-    return to >= 0 && (strcmp(file->name, CONFIG_SETUP_FILE) != 0 || begin_config(restore, to)) &&
-           backup_copy(restore->from, &copied, to, restore->error) &&
-           backup_check_same(restore->from, file, &copied, restore->error);
+    int to = replacement_add(restore->replacement, file->name, error);
+    return to >= 0 &&
+           (strcmp(file->name, CONFIG_SETUP_FILE) != 0 || begin_config(restore, to, error)) &&
+           backup_copy(restore->from, &copied, to, error) &&
+           backup_check_same(restore->from, file, &copied, error);
 }
 
-static bool stage_parts(struct restoration *restore)
+static bool is_taken(const struct restoration *restore, const char *name)
 {
-    int to = replacement_add(restore->replacement, BACKUP_STORE, restore->error);
-    return to >= 0 && backup_parts_join(restore->from, &restore->document->files, restore->data, to,
-                                        restore->error);
-}
-
-static bool stage_mark(struct restoration *restore)
-{
-    int file = replacement_add(restore->replacement, DATA_STORE_RESTORED_FILE, restore->error);
-    if (file >= 0)
-        close(file);
-    return file >= 0;
+    enum backup_part_kind part = backup_part_of(name);
+    if (backup_is_part(name) || strcmp(name, BACKUP_STORE) == 0 || backup_is_left_out(name) ||
+        part == PART_HISTORY || replacement_has(restore->replacement, name))
+        return false;
+    return !backup_plan_keeps(restore->plan, part) ||
+           (part == PART_OTHER && !backup_has(replacement_folder(restore->replacement), name));
 }
 
 // True if this file of the replaced node must be deleted because the backup lacks it: old accounts
 // and keys must not stay valid. The Stratum V2 and TLS keys are kept if the backup has no list of
 // files, since it is then unknown whether it ever had them.
-static bool is_stale(const struct backup_document *document, const char *name)
+static bool is_stale(const struct restoration *restore, const char *name)
 {
-    bool is_for_miners =
-        strcmp(name, AUTHORITY_FILE_NAME) == 0 || strcmp(name, MINERS_TLS_FILE_NAME) == 0 ||
-        strcmp(name, V2_SERVER_KEY_FILE_NAME) == 0 || strcmp(name, V2_CERTIFICATE_FILE_NAME) == 0;
-    return backup_files_find(&document->files, name) == nullptr &&
-           !backup_kept_has_file(document->kept, name) && (document->has_files || !is_for_miners);
+    enum backup_part_kind part = backup_part_of(name);
+    return backup_files_find(&restore->document->files, name) == nullptr && part != PART_HISTORY &&
+           !backup_plan_keeps(restore->plan, part) &&
+           (restore->document->has_files || (part != PART_V2_KEYS && part != PART_TLS_KEY));
 }
 
-static bool replace_files(struct restoration *restore)
+static bool stage_files(const struct restoration *restore, struct error *error)
 {
     const struct backup_files *files = &restore->document->files;
     const char *name;
-    restore->replacement = replacement_open(restore->data, restore->error);
-    if (restore->replacement == nullptr || !file_system_check(restore->data, restore->error))
-        return false;
     for (size_t i = 0; i < files->count; i++) {
-        name = files->items[i].name;
-        if (!backup_is_part(name) && !backup_is_left_out(name) &&
-            !backup_kept_has_file(restore->document->kept, name) &&
-            !stage_file(restore, &files->items[i]))
+        if (is_taken(restore, files->items[i].name) &&
+            !stage_file(restore, &files->items[i], error))
             return false;
     }
-    if (backup_files_find(files, BACKUP_STORE) == nullptr && !stage_parts(restore))
-        return false;
-    if (restore->own != nullptr &&
-        !backup_settings_keep(restore->own, restore->document->kept, restore->data, restore->error))
-        return false;
     for (size_t i = 0; (name = backup_node_file(i)) != nullptr; i++) {
-        if (is_stale(restore->document, name))
+        if (is_stale(restore, name))
             replacement_remove(restore->replacement, name);
     }
-    if (restore->document->wants_new_identity)
+    if (restore->plan->wants_new_identity)
         replacement_remove(restore->replacement, IDENTITY_PROXY_FILE_NAME);
-    // A failed start would put back these settings of the replaced node.
-    replacement_remove(restore->replacement, CONFIG_SETUP_BEFORE);
-    replacement_remove(restore->replacement, DATA_STORE_CHANGING_FILE);
-    return stage_mark(restore) && replacement_commit(restore->replacement, restore->error);
+    return true;
 }
 
-bool backup_restore(const char *from, const struct backup_document *document, const char *data,
-                    const struct config *own, struct error *error)
+static bool stage_settings(const struct restoration *restore, struct error *error)
 {
-    struct restoration restore = {
-        .from = from, .data = data, .document = document, .own = own, .error = error};
-    bool is_restored = replace_files(&restore);
-    replacement_close(restore.replacement);
-    return is_restored;
+    struct replacement *replacement = restore->replacement;
+    if (backup_plan_keeps(restore->plan, PART_SETTINGS))
+        return restore->proxy == nullptr ||
+               backup_settings_stage_proxy(replacement, restore->proxy, error);
+    // A failed start would put back these settings of the replaced node.
+    replacement_remove(replacement, CONFIG_SETUP_BEFORE);
+    replacement_remove(replacement, DATA_STORE_CHANGING_FILE);
+    return restore->own == nullptr ||
+           backup_settings_keep(restore->own, restore->plan, &restore->document->pool_id,
+                                replacement_folder(replacement), error);
+}
+
+static bool stage_marks(const struct restoration *restore, struct error *error)
+{
+    struct replacement *replacement = restore->replacement;
+    const struct buffer empty = {.size = 0};
+    struct buffer history = buffer_init(BACKUP_SMALL_MAX);
+    backup_plan_write_history(restore->plan, restore->from, replacement_folder(replacement),
+                              &history);
+    bool is_staged = (history.size == 0 ||
+                      replacement_write(replacement, OWNER_HISTORY_FILE, &history, error)) &&
+                     (backup_plan_stays_away(restore->plan) ||
+                      replacement_write(replacement, DATA_STORE_RESTORED_FILE, &empty, error));
+    buffer_clear(&history);
+    return is_staged;
+}
+
+// The settings of the pool that the node leaves come first, because the backup may have older ones.
+bool backup_restore(const struct restoration *restore, struct error *error)
+{
+    const struct backup_plan *plan = restore->plan;
+    struct replacement *replacement = restore->replacement;
+    return file_system_check(replacement_folder(replacement), error) &&
+           (!backup_plan_changes_pool(plan) ||
+            backup_settings_stage_left(replacement, &plan->pool.id, error)) &&
+           stage_files(restore, error) && stage_settings(restore, error) &&
+           backup_stores_stage(restore->from, restore->document, plan, replacement, error) &&
+           stage_marks(restore, error) && replacement_commit(replacement, error);
 }
 
 void backup_restore_audit(const char *data, const struct api_identity *who, const char *result)

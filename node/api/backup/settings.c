@@ -3,7 +3,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-#include "node/api/backup/kept.h"
 #include "node/api/backup/overrides.h"
 #include "node/base/memory.h"
 #include "node/base/secret.h"
@@ -11,6 +10,7 @@
 #include "node/config/table.h"
 #include "node/io/certificate.h"
 #include "node/io/net/tcp.h"
+#include "node/io/pool/earlier.h"
 #include "node/io/pool/value.h"
 #include "sharechain/pool/anchor.h"
 
@@ -111,12 +111,38 @@ static void take_key(struct config *setup, const struct config *own, const char 
     mark_set(setup, key);
 }
 
-static void take_kept(struct config *setup, const struct config *own, unsigned kept)
+static bool read_setup(const char *data, const char *name, struct config *setup,
+                       struct error *error)
 {
-    if ((kept & KEPT_FIRST_NODE) != 0)
-        take_key(setup, own, "first-node");
-    if ((kept & KEPT_SECRET) != 0)
-        take_key(setup, own, "secret");
+    char path[BACKUP_PATH_SIZE];
+    backup_path(data, name, path);
+    backup_use_rights_of(data);
+    bool is_read = config_setup_read(path, setup, error);
+    backup_use_own_rights();
+    return is_read;
+}
+
+static void name_earlier(const struct hash256 *pool, char out[BACKUP_NAME_SIZE])
+{
+    char id[POOL_EARLIER_ID_SIZE];
+    pool_earlier_id(pool, id);
+    snprintf(out, BACKUP_NAME_SIZE, "pool-%s.conf", id);
+}
+
+// The settings of a newer node are damaged, but may still have the secret that has replaced the
+// backup's. If they have none, that of the backup stays, so that a loss does not open the pool.
+static void keep_secret(struct config *setup, const struct config *own,
+                        const struct backup_plan *plan, const struct hash256 *pool)
+{
+    char name[BACKUP_NAME_SIZE];
+    struct error ignored;
+    struct config *earlier = memory_new(1, sizeof(*earlier));
+    name_earlier(pool, name);
+    (void)read_setup(own->data, name, earlier, &ignored);
+    const struct config *source = plan->has_other_pool ? earlier : own;
+    if (backup_plan_node_counts(plan) && source->secret[0] != '\0')
+        take_key(setup, source, "secret");
+    memory_free_secret(earlier, sizeof(*earlier));
 }
 
 static bool turns_off_proxy(const struct config *own, const struct config *restored)
@@ -273,7 +299,7 @@ static void fit_daemon(struct fitting *fitting)
                      (int)text.size, shown);
 }
 
-static bool fit(struct fitting *fitting, struct error *error)
+static bool fit(struct fitting *fitting, const struct pool *pool, struct error *error)
 {
     char path[BACKUP_PATH_SIZE];
     backup_path(fitting->folder, CONFIG_SETUP_FILE, path);
@@ -281,7 +307,7 @@ static bool fit(struct fitting *fitting, struct error *error)
         return error_prefix(error, "the settings of the backup cannot be read: ");
     keep_page(fitting);
     keep_proxy(fitting);
-    take_kept(&fitting->setup, &fitting->machine->config, fitting->machine->kept);
+    keep_secret(&fitting->setup, &fitting->machine->config, &fitting->machine->plan, &pool->id);
     if (!read_fresh(fitting, error))
         return error_prefix(error, "the settings of the backup do not fit this machine: ");
     if (turns_off_proxy(&fitting->fresh, &fitting->setup))
@@ -307,7 +333,7 @@ bool backup_settings_fit(const char *folder, const struct pool *pool,
     fitting->loop = net_loop_new();
     error_set(error, "too many open files: try again later");
     bool is_fit =
-        fitting->loop != nullptr && check_pool(fitting, pool, error) && fit(fitting, error);
+        fitting->loop != nullptr && check_pool(fitting, pool, error) && fit(fitting, pool, error);
     net_loop_free(fitting->loop);
     memory_free_secret(fitting, sizeof(*fitting));
     return is_fit;
@@ -342,19 +368,8 @@ static void inspect_address(const struct inspection *inspection, const char *key
     warn_of(inspection, &fault);
 }
 
-static bool read_setup(const char *data, const char *name, struct config *setup,
-                       struct error *error)
-{
-    char path[BACKUP_PATH_SIZE];
-    backup_path(data, name, path);
-    backup_use_rights_of(data);
-    bool is_read = config_setup_read(path, setup, error);
-    backup_use_own_rights();
-    return is_read;
-}
-
-bool backup_settings_keep(const struct config *own, unsigned kept, const char *data,
-                          struct error *error)
+bool backup_settings_keep(const struct config *own, const struct backup_plan *plan,
+                          const struct hash256 *pool, const char *data, struct error *error)
 {
     static const char staged[] = CONFIG_SETUP_FILE BACKUP_STAGED;
     struct error ignored;
@@ -364,15 +379,59 @@ bool backup_settings_keep(const struct config *own, unsigned kept, const char *d
     // `own` lacks the saved proxy if a flag or variable of the command overrides it.
     (void)read_setup(data, CONFIG_SETUP_FILE, &files->replaced, &ignored);
     const struct config *saved = has_chosen_proxy(own) ? own : &files->replaced;
-    bool is_kept = !has_chosen_proxy(saved) && (kept & (KEPT_SECRET | KEPT_FIRST_NODE)) == 0;
+    bool is_kept = !has_chosen_proxy(saved) && !backup_plan_node_counts(plan);
     if (!is_kept && read_setup(data, staged, &files->staged, error)) {
         if (has_chosen_proxy(saved))
             take_key(&files->staged, saved, "proxy");
-        take_kept(&files->staged, own, kept);
+        keep_secret(&files->staged, own, plan, pool);
         is_kept = write_setup(data, staged, &files->staged, error);
     }
     memory_free_secret(files, sizeof(*files));
     return is_kept;
+}
+
+// Stages the node's saved settings under this name, with one other value.
+static bool stage_edited(struct replacement *replacement, const char *name, const char *key,
+                         const char *value, struct error *error)
+{
+    const char *data = replacement_folder(replacement);
+    struct config *setup = memory_new(1, sizeof(*setup));
+    struct buffer text = buffer_init(LIMIT_CONFIG_FILE_SIZE);
+    bool is_staged = read_setup(data, CONFIG_SETUP_FILE, setup, error) &&
+                     config_setup_set(setup, key, value, error);
+    config_setup_write(setup, data, &text);
+    is_staged = is_staged && replacement_write(replacement, name, &text, error);
+    secret_clear(&text);
+    memory_free_secret(setup, sizeof(*setup));
+    return is_staged;
+}
+
+bool backup_settings_stage_proxy(struct replacement *replacement, const char *proxy,
+                                 struct error *error)
+{
+    return stage_edited(replacement, CONFIG_SETUP_FILE, "proxy", proxy, error);
+}
+
+// Damaged settings are not kept. The store then still is, and an invitation leads back to it.
+bool backup_settings_stage_left(struct replacement *replacement, const struct hash256 *pool,
+                                struct error *error)
+{
+    char name[BACKUP_NAME_SIZE], value[INVITATION_TEXT_SIZE];
+    struct pool left;
+    struct error ignored;
+    const char *data = replacement_folder(replacement);
+    struct config *setup = memory_new(1, sizeof(*setup));
+    bool is_read = read_setup(data, CONFIG_SETUP_FILE, setup, &ignored);
+    backup_use_rights_of(data);
+    is_read =
+        is_read && pool_value_read(setup->pool, &left, &ignored) && hash_equal(&left.id, pool);
+    backup_use_own_rights();
+    memory_free_secret(setup, sizeof(*setup));
+    if (!is_read)
+        return true;
+    name_earlier(pool, name);
+    pool_value_write(&left, value);
+    return stage_edited(replacement, name, "pool", value, error);
 }
 
 void backup_settings_check(const struct config *own, const struct config *restored,

@@ -17,9 +17,8 @@
 
 struct backup_upload;
 
-// Copies `machine`, and uses no file yet. Without keeps_identity, the node will create a new
-// identity.
-struct backup_upload *backup_upload_new(const struct backup_machine *machine, bool keeps_identity);
+// Copies `machine`, and uses no file yet.
+struct backup_upload *backup_upload_new(const struct backup_machine *machine);
 // Removes its files unless it is committed. Accepts nullptr.
 void backup_upload_free(struct backup_upload *upload);
 
@@ -31,6 +30,8 @@ bool backup_upload_add(struct backup_upload *upload, const uint8_t *bytes, size_
                        struct error *error);
 // May take minutes. `note` gets sentences for the owner.
 bool backup_upload_check(struct backup_upload *upload, struct error *note, struct error *error);
+// Valid after the check. If it is undecided, the upload cannot be committed.
+const struct backup_plan *backup_upload_plan(const struct backup_upload *upload);
 // `who` has asked for the restore.
 bool backup_upload_commit(struct backup_upload *upload, const struct api_identity *who,
                           struct error *error);

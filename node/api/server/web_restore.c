@@ -3,7 +3,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/api/backup/kept.h"
+#include "node/api/backup/plan_text.h"
 #include "node/api/backup/upload.h"
 #include "node/base/memory.h"
 #include "node/config/setup.h"
@@ -31,6 +31,8 @@ struct restore_answer {
     char upload[HTTP_UPLOAD_KEY_SIZE]; // "" if there is none
     const char *state;
     uint64_t received, piece_max;
+    const char *side;
+    bool changes_pool;
     struct error note;
 };
 
@@ -40,13 +42,14 @@ struct web_restore {
     struct net_timer *idle;
     struct backup_upload *upload; // nullptr if there is none, or a job has it
     bool has_job;
+    bool awaits_owner;      // the client wants to confirm the result of the check
     enum restore_step step; // of the latest job
     uint64_t bytes;
     struct restore_answer answer;
     struct api_problem problem; // why the upload has failed; status 0 if it has not
 };
 
-enum { UPLOAD, OFFSET, BYTES, IDENTITY, PROXY, TAKE };
+enum { UPLOAD, OFFSET, BYTES, IDENTITY, PROXY, TAKE, CONFIRM };
 
 static const struct api_parameter parameters[] = {
     [UPLOAD] = {"upload", API_NAME, .min = 1, .max = HTTP_UPLOAD_KEY_SIZE - 1,
@@ -63,18 +66,29 @@ static const struct api_parameter parameters[] = {
     [PROXY] = {"proxy", API_NAME, .min = 1, .max = API_TEXT_SIZE - 1, .has_no_default = true,
                .meaning = "In the first request: the proxy of the restored node. Without it, that "
                           "of this node stays, or else that of the backup."},
-    [TAKE] = {"take", API_WORD, .words = "data all",
-              .meaning = "In the first request: `all` also takes accounts, audit log, Stratum V2 "
-                         "keys and secret from a backup of this node. A token gets 403, and keeps "
-                         "accounts and audit log with any backup."},
+    [TAKE] = {"take", API_WORD, .words = "data all keep",
+              .meaning = "In the first request: whose settings, accounts, keys, bans and receivers "
+                         "count. `data`: those of the newer side. `all`: those of the backup. "
+                         "`keep`: those of this node, unless the backup is of another one. A token "
+                         "gets 403 for `all`, and keeps accounts and audit log with any backup."},
+    [CONFIRM] = {"confirm", API_WORD, .words = "0 1",
+                 .meaning = "In the first request, 1 makes the node wait in the state `ready`. A "
+                            "later request with 1 then begins the restore."},
 };
 
 static const struct column columns[] = {
     COLUMN("upload", restore_answer, upload, TEXT, "Names this upload in further requests."),
     COLUMN("state", restore_answer, state, TEXT,
-           "`receiving`, `checking`, or `restarting`: the node restarts with the backup now."),
+           "`receiving`, `checking`, `ready` for `confirm`, or `restarting`: the node restarts "
+           "with the backup now."),
     COLUMN("received", restore_answer, received, INTEGER, "Bytes of the file that the node has."),
     COLUMN("piece_max", restore_answer, piece_max, INTEGER, "Largest body of a request, in bytes."),
+    COLUMN("side", restore_answer, side, TEXT,
+           "Whose settings count: `node`, `backup`, or `undecided` if a new upload must choose "
+           "with `take`. Null before the check has ended, and if there is no node yet.",
+           .null = IF_ZERO),
+    COLUMN("changes_pool", restore_answer, changes_pool, BOOL,
+           "True if the check has found that the node leaves its pool."),
     COLUMN("note", restore_answer, note.text, TEXT,
            "What the owner should know of the restore; null before the check has ended.",
            .null = IF_ZERO),
@@ -89,11 +103,12 @@ const struct api_route web_restore_route = {
     API_PARAMETERS(parameters),
     .takes_bytes = true,
     .schema = &schema,
-    .summary = "Replace settings and records by those of a backup, and keep the old store.",
+    .summary = "Replace the records by those of a backup, and keep the old store.",
     .doc = "The first request has `bytes` and no body. The next ones have `upload`, `offset` and a "
            "piece of the file of `backup.tar`. Then repeat a request with `upload` alone until "
            "`state` is `restarting`. A file that is too large is answered with 413, and one that "
-           "is damaged with 400; both change nothing.",
+           "is damaged with 400. If node and backup have both changed, the answer is 409 unless "
+           "`take` chooses a side. None of these changes anything.",
     .problems = {409, 413},
 };
 
@@ -159,9 +174,10 @@ static void write_reply(const struct web_restore *restore, struct http_reply *re
         api_problem_reply(&restore->problem, reply);
         return;
     }
-    row.state = restore->step < STEP_CHECK                          ? "receiving"
-                : restore->step == STEP_COMMIT && !restore->has_job ? "restarting"
-                                                                    : "checking";
+    row.state = restore->step < STEP_CHECK     ? "receiving"
+                : restore->has_job             ? "checking"
+                : restore->step == STEP_COMMIT ? "restarting"
+                                               : "ready";
     reply->content_type = "application/json";
     memcpy(reply->upload_key, row.upload, sizeof(reply->upload_key));
     struct json_writer writer = json_writer_init(reply->text);
@@ -186,6 +202,20 @@ static void wait_for_client(struct web_restore *restore)
                     mono_after(net_loop_now(restore->options.loop).mono, HTTP_UPLOAD_IDLE_MS));
 }
 
+static void show_plan(struct web_restore *restore, const struct error *note)
+{
+    const struct backup_plan *plan = backup_upload_plan(restore->upload);
+    struct restore_answer *answer = &restore->answer;
+    bool is_undecided = backup_plan_is_undecided(plan);
+    answer->note =
+        is_undecided ? error_make("Nothing was changed: " BACKUP_UNDECIDED_TEXT ".") : *note;
+    answer->changes_pool = !is_undecided && backup_plan_changes_pool(plan);
+    answer->side = plan->age == AGE_NO_NODE        ? nullptr
+                   : is_undecided                  ? "undecided"
+                   : backup_plan_node_counts(plan) ? "node"
+                                                   : "backup";
+}
+
 static void on_done(void *context, void *data)
 {
     struct web_restore *restore = context;
@@ -199,9 +229,9 @@ static void on_done(void *context, void *data)
                         "Nothing was changed: %s.", job->error.text);
     if (job->step == STEP_ADD)
         restore->answer.received += job->bytes;
-    if (job->step == STEP_CHECK)
-        restore->answer.note = job->note;
-    else
+    if (job->step == STEP_CHECK && restore->upload != nullptr)
+        show_plan(restore, &job->note);
+    if (job->step != STEP_CHECK)
         answer_later(restore, job->ticket);
     if (job->step == STEP_COMMIT && restore->upload != nullptr)
         restore->options.restart(restore->options.context);
@@ -237,15 +267,21 @@ static struct backup_upload *make_upload(const struct web_restore_options *optio
     machine->config = *options->config;
     machine->argc = options->argc;
     machine->argv = options->argv;
-    machine->takes_all = strcmp(call->values[TAKE].text, "all") == 0;
-    machine->kept = call->identity.token[0] != '\0' ? KEPT_ACCOUNTS | KEPT_AUDIT : 0;
+    const char *take = call->values[TAKE].text;
+    machine->plan =
+        (struct backup_plan){.take = strcmp(take, "all") == 0    ? TAKE_ALL
+                                     : strcmp(take, "keep") == 0 ? TAKE_KEEP
+                                                                 : TAKE_NEWER,
+                             .is_by_token = call->identity.token[0] != '\0',
+                             .wants_new_identity = strcmp(call->values[IDENTITY].text, "new") == 0};
+    machine->has_new_proxy = call->values[PROXY].is_given;
     machine->has_node = options->setup_address == nullptr;
     if (!machine->has_node && strcmp(options->setup_address, machine->config.http_listen) != 0)
         (void)config_setup_set(&machine->config, "http-listen", options->setup_address, &ignored);
     const struct api_value *proxy = &call->values[PROXY];
     struct backup_upload *upload = nullptr;
     if (!proxy->is_given || config_setup_set(&machine->config, "proxy", proxy->text, wrong))
-        upload = backup_upload_new(machine, strcmp(call->values[IDENTITY].text, "keep") == 0);
+        upload = backup_upload_new(machine);
     memory_free_secret(machine, sizeof(*machine));
     return upload;
 }
@@ -253,6 +289,11 @@ static struct backup_upload *make_upload(const struct web_restore_options *optio
 static bool is_committed(const struct web_restore *restore)
 {
     return restore->step == STEP_COMMIT && restore->problem.status == 0;
+}
+
+static bool has_confirm(const struct api_call *call)
+{
+    return strcmp(call->values[CONFIRM].text, "1") == 0;
 }
 
 static void begin(struct web_restore *restore, const struct api_call *call,
@@ -288,6 +329,7 @@ static void begin(struct web_restore *restore, const struct api_call *call,
     randombytes_buf(key, sizeof(key));
     sodium_bin2hex(restore->answer.upload, sizeof(restore->answer.upload), key, sizeof(key));
     restore->bytes = bytes;
+    restore->awaits_owner = has_confirm(call);
     restore->upload = upload;
     submit(
         restore,
@@ -319,7 +361,10 @@ static void add(struct web_restore *restore, const struct api_call *call, struct
 static void commit(struct web_restore *restore, const struct api_call *call,
                    struct http_reply *reply)
 {
-    const char *refusal = restore->options.refusal(restore->options.context);
+    const char *refusal = backup_plan_is_undecided(backup_upload_plan(restore->upload))
+                              ? "Nothing was changed: " BACKUP_UNDECIDED_TEXT
+                                ". Upload it again with take=keep or take=all."
+                              : restore->options.refusal(restore->options.context);
     if (refusal != nullptr) {
         drop_upload(restore);
         http_reply_fail(reply, 409, nullptr, refusal);
@@ -354,6 +399,8 @@ void web_restore_answer(void *context, const struct api_call *call, struct http_
         add(restore, call, reply);
     else if (restore->step != STEP_CHECK)
         submit(restore, &(struct restore_job){.step = STEP_CHECK}, reply);
+    else if (restore->awaits_owner && !has_confirm(call))
+        write_reply(restore, reply);
     else
         commit(restore, call, reply);
 }

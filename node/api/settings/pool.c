@@ -22,16 +22,6 @@ struct pool_wish {
     struct config earlier;
 };
 
-static void write_value(const struct pool *pool, char out[INVITATION_TEXT_SIZE])
-{
-    struct invitation invitation = {.pool_size = 0};
-    struct buffer canonical = buffer_init_fixed(invitation.pool, sizeof(invitation.pool));
-    pool_write_canonical(pool, &canonical);
-    invitation.pool_size = canonical.size;
-    if (pool_is_built_in(pool) || !invitation_encode(&invitation, out))
-        snprintf(out, INVITATION_TEXT_SIZE, "%s", pool->name);
-}
-
 static bool find_earlier(const struct settings_change *change, const char *text, struct pool *pool)
 {
     char id[POOL_EARLIER_ID_SIZE];
@@ -176,7 +166,7 @@ static bool set_pool(struct settings_change *change, struct pool_wish *wish)
 {
     char value[INVITATION_TEXT_SIZE];
     change->pool = wish->pool;
-    write_value(&change->pool, value);
+    pool_value_write(&change->pool, value);
     return settings_set(change, "pool", "pool", value) && set_joining(change, wish);
 }
 
@@ -337,7 +327,7 @@ static bool keep_left(struct settings_change *change, const struct pool *pool)
     struct config *left = memory_new(1, sizeof(*left));
     bool is_read = config_setup_read(change->path, left, &error) ||
                    settings_refuse(change, 409, nullptr, "%s", error.text);
-    write_value(pool, value);
+    pool_value_write(pool, value);
     (void)config_setup_set(left, "pool", value, &error);
     // After a loss of the settings, an earlier copy may be the last one with the secret.
     bool has_copy = pool_earlier_path(change->running.data, &pool->id, path);

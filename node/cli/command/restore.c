@@ -7,16 +7,15 @@
 #include "node/base/json/json.h"
 #include "node/base/memory.h"
 #include "node/api/backup/check.h"
-#include "node/api/backup/kept.h"
-#include "node/api/backup/replacement.h"
+#include "node/api/backup/plan_text.h"
 #include "node/api/backup/restore.h"
 #include "node/api/backup/upload.h"
 #include "node/cli/command/line.h"
 #include "node/cli/command/text.h"
 #include "node/config/table.h"
 #include "node/io/net/loop.h"
-#include "node/mining/miners/v2_keys.h"
-#include "node/mining/swarm/identity_file.h"
+#include "node/io/pool/kept.h"
+#include "node/io/pool/value.h"
 #include "node/setup/notice.h"
 
 struct restore {
@@ -24,15 +23,10 @@ struct restore {
     const struct config *config;
     char *data; // the data directory, absolute
     struct backup_document document;
+    struct pool pool; // of the backup
+    struct backup_plan plan;
     struct error note, error;
 };
-
-static bool has_node(const char *data)
-{
-    return backup_has(data, BACKUP_STORE) || backup_has(data, IDENTITY_FILE_NAME) ||
-           backup_has(data, AUTHORITY_FILE_NAME) || backup_has(data, V2_SERVER_KEY_FILE_NAME) ||
-           backup_has(data, BACKUP_ACCOUNTS);
-}
 
 static bool is_for_service(const struct restore *restore)
 {
@@ -64,7 +58,7 @@ static bool open_data(struct restore *restore, bool may_replace)
     if (restore->data == nullptr)
         return error_set(&restore->error, "data: cannot open \"%.400s\": %s", data,
                          strerror(errno));
-    if (may_replace || !has_node(data))
+    if (may_replace || !backup_plan_finds_node(data))
         return true;
     return error_set(&restore->error,
                      "\"%.400s\" already has a node. --replace restores the backup over it; "
@@ -99,6 +93,8 @@ static void write_document(const struct restore *restore, struct buffer *out)
     json_write_i64(&writer, "now", wall_seconds(net_wall_clock(nullptr)));
     json_write_text(&writer, "backup", restore->from);
     json_write_text(&writer, "directory", restore->data);
+    json_write_text(&writer, "side", backup_plan_node_counts(&restore->plan) ? "node" : "backup");
+    json_write_bool(&writer, "changes_pool", backup_plan_changes_pool(&restore->plan));
     json_write_text(&writer, "note", restore->note.text + strspn(restore->note.text, " "));
     json_end_object(&writer);
     write_text(out, "\n");
@@ -117,8 +113,6 @@ static void write_summary(const struct restore *restore, const char *keys, struc
 {
     const char *file = restore->config->config_file;
     write_format(out, "restored to %s\n", restore->data);
-    if (error_is_set(&restore->note))
-        write_format(out, "%s\n", restore->note.text + strlen(" "));
     if (keys[0] != '\0')
         write_format(out,
                      "Its file " CONFIG_SETUP_FILE " has these settings: %s.\n"
@@ -127,6 +121,8 @@ static void write_summary(const struct restore *restore, const char *keys, struc
                      keys);
     if (is_for_service(restore))
         write_text(out, "Start it with \"systemctl start shoal\".\n");
+    else if (backup_plan_keeps(&restore->plan, PART_SETTINGS))
+        write_text(out, "Start it as before.\n");
     else
         write_format(out, "Start it with \"shoal node --data %s%s%s\".\n", restore->data,
                      file[0] == '\0' ? "" : " --config ", file);
@@ -154,7 +150,7 @@ static int print_result(const struct command_line *line, struct restore *restore
     backup_use_rights_of(restore->data);
     bool is_read = config_read_partly(2, flags, restored, &error);
     backup_use_own_rights();
-    if (is_read) {
+    if (is_read && !backup_plan_keeps(&restore->plan, PART_SETTINGS)) {
         list_keys(restored, &keys);
         config_compare(restore->config, restored, warn_of_key, restore);
         backup_settings_check(restore->config, restored, print_warning);
@@ -175,23 +171,57 @@ static int print_result(const struct command_line *line, struct restore *restore
     return command_print(&out);
 }
 
-static bool replace_node(struct restore *restore, bool takes_all)
+// The command may lack the flags of the node, so the store tells its pool best.
+static bool make_plan(struct restore *restore)
 {
-    struct backup_document *document = &restore->document;
-    replacement_tidy(restore->data); // a store that a killed restore has left gets its number first
-    document->kept = takes_all ? 0 : backup_kept_find(restore->from, document, restore->config);
-    backup_kept_describe(document->kept, restore->config, &restore->note);
-    return backup_restore(restore->from, document, restore->data, restore->config, &restore->error);
+    struct pool present;
+    struct error ignored;
+    backup_use_rights_of(restore->data);
+    pool_kept_read_active(restore->data, &present);
+    backup_use_own_rights();
+    if (hash_is_zero(&present.id) && !pool_value_read(restore->config->pool, &present, &ignored))
+        present = (struct pool){.chain = nullptr};
+    backup_plan_make(&restore->plan, restore->from, &restore->document, restore->config, &present);
+    if (backup_plan_is_undecided(&restore->plan))
+        return error_set(&restore->error, BACKUP_UNDECIDED_TEXT
+                         ": add --keep for the node's, or --all for the backup's");
+    backup_plan_describe(&restore->plan, restore->from, &restore->pool, restore->data,
+                         &restore->note);
+    return true;
+}
+
+static bool replace_node(const struct command_line *line, struct restore *restore)
+{
+    const struct restoration restoration = {.from = restore->from,
+                                            .document = &restore->document,
+                                            .plan = &restore->plan,
+                                            .replacement =
+                                                replacement_open(restore->data, &restore->error),
+                                            .own = restore->config};
+    bool is_planned = restoration.replacement != nullptr && make_plan(restore);
+    if (is_planned && !command_line_has(line, "json")) {
+        struct buffer out = buffer_init(sizeof(restore->note.text) + 1);
+        write_format(&out, "%s\n", restore->note.text + strlen(" "));
+        (void)command_print(&out);
+    }
+    bool is_restored = is_planned && backup_restore(&restoration, &restore->error);
+    replacement_close(restoration.replacement);
+    return is_restored;
 }
 
 int command_restore(struct command_line *line)
 {
     struct restore restore = {.from = line->arguments[0], .config = &line->config};
-    bool is_restored = check_no_setup(&restore) &&
-                       backup_document_read(restore.from, &restore.document, &restore.error) &&
-                       backup_check(restore.from, &restore.document, &restore.error) &&
-                       open_data(&restore, command_line_has(line, "replace")) &&
-                       replace_node(&restore, command_line_has(line, "all"));
+    bool takes_all = command_line_has(line, "all"), keeps = command_line_has(line, "keep");
+    if (takes_all && keeps)
+        return command_fail(EXIT_MISUSED, "--keep and --all choose opposite sides; use only one");
+    restore.plan.take = takes_all ? TAKE_ALL : keeps ? TAKE_KEEP : TAKE_NEWER;
+    bool is_restored =
+        check_no_setup(&restore) &&
+        backup_document_read(restore.from, &restore.document, &restore.error) &&
+        backup_check(restore.from, &restore.document, &restore.error) &&
+        backup_check_pool(restore.from, &restore.document, &restore.pool, &restore.error) &&
+        open_data(&restore, command_line_has(line, "replace")) && replace_node(line, &restore);
     if (is_restored)
         backup_upload_discard(restore.data); // the next start would restore it over this one
     int status = is_restored ? print_result(line, &restore)

@@ -8,8 +8,9 @@ static const struct command_option json_option[] = {
 
 static const struct command_option restore_options[] = {
     {"replace", nullptr, "restore over the node in the data directory, and keep its store", false},
-    {"all", nullptr, "also replace that node's accounts, audit log, Stratum V2 keys and secret",
+    {"all", nullptr, "take settings, accounts, keys, bans and receivers also from an older backup",
      false},
+    {"keep", nullptr, "keep those of the node, also if the backup has other changes", false},
     {"json", nullptr, "print the result as JSON", false},
     {},
 };
@@ -117,7 +118,9 @@ const struct command command_table[] = {
     {"restore", COMMAND_GROUP_RUN, "DIR", "restore a node from a backup",
      .description =
          "Writes a backup to the data directory (--data), from which \"shoal node\" then starts. "
-         "Checks all files first, and replaces all or none. This machine's configuration file, "
+         "Checks all files first, and replaces all or none. Over the node that made the backup, "
+         "the pool, settings, accounts, keys, bans and receivers come from the newer of the two. "
+         "This machine's configuration file, "
          "environment and flags override the settings in the backup; the command lists the "
          "differences.\n\nNever run two copies of a node: peers connect to only one of them. For a "
          "second node, delete " IDENTITY_FILE_NAME

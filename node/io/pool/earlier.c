@@ -197,7 +197,7 @@ bool pool_earlier_has_store(const char *data, const struct hash256 *id)
     return access(paths.kept, F_OK) == 0;
 }
 
-bool pool_earlier_keep_store(const char *data, const struct hash256 *id)
+bool pool_earlier_free_name(const char *data, const struct hash256 *id)
 {
     struct store_paths paths;
     char older[CONFIG_PATH_SIZE + 16];
@@ -208,7 +208,14 @@ bool pool_earlier_keep_store(const char *data, const struct hash256 *id)
         if (access(older, F_OK) != 0 && rename(paths.kept, older) != 0)
             return false;
     }
-    return rename(paths.used, paths.kept) == 0;
+    return true;
+}
+
+bool pool_earlier_keep_store(const char *data, const struct hash256 *id)
+{
+    struct store_paths paths;
+    find_paths(data, id, &paths);
+    return pool_earlier_free_name(data, id) && rename(paths.used, paths.kept) == 0;
 }
 
 bool pool_earlier_take_store(const char *data, const struct hash256 *id, bool *is_taken)

@@ -41,8 +41,10 @@ void pool_earlier_advise(const struct config *config, const struct hash256 *left
 bool pool_earlier_check_change(const struct config *config, const struct pool *left,
                                const struct pool *next, struct error *error);
 
-// The next two functions need a closed store, can be repeated after a crash, and return false with
-// errno. This one renames the store to chain/ID.mdb.
+// The next functions need a closed store, can be repeated after a crash, and return false with
+// errno. This one gives a number to chain/ID.mdb, if that exists.
+bool pool_earlier_free_name(const char *data, const struct hash256 *id);
+// Renames the store to chain/ID.mdb.
 bool pool_earlier_keep_store(const char *data, const struct hash256 *id);
 // Takes the store of this pool into use again, if it has one and no other is in use.
 bool pool_earlier_take_store(const char *data, const struct hash256 *id, bool *is_taken);

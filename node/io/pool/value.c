@@ -1,4 +1,5 @@
 #include "node/io/pool/value.h"
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include "sharechain/pool/built_in.h"
@@ -64,4 +65,14 @@ const char *pool_value_shown(const char *value)
                                                 value, &invitation, &ignored) != INVITATION_ABSENT;
     invitation_clear(&invitation);
     return is_invitation ? "INVITATION" : value;
+}
+
+void pool_value_write(const struct pool *pool, char out[INVITATION_TEXT_SIZE])
+{
+    struct invitation invitation = {.pool_size = 0};
+    struct buffer canonical = buffer_init_fixed(invitation.pool, sizeof(invitation.pool));
+    pool_write_canonical(pool, &canonical);
+    invitation.pool_size = canonical.size;
+    if (pool_is_built_in(pool) || !invitation_encode(&invitation, out))
+        snprintf(out, INVITATION_TEXT_SIZE, "%s", pool->name);
 }

@@ -13,6 +13,8 @@
 bool pool_value_read(const char *value, struct pool *pool, struct error *error);
 bool pool_value_of_invitation(const struct invitation *invitation, struct pool *pool,
                               struct error *error);
+// The name of a built-in pool, or else an invitation without seeds, which needs no other file.
+void pool_value_write(const struct pool *pool, char out[INVITATION_TEXT_SIZE]);
 // The value as messages show it: an invitation is replaced by the word INVITATION.
 const char *pool_value_shown(const char *value);
 

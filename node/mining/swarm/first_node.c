@@ -1,6 +1,7 @@
 // Decides whether the node is its pool's first node, which mines for the pool without peers. That
 // ends at a sync, because the node would otherwise mint on an outdated chain after a later restart,
-// and could push the members' links off the best chain. At a site, the setting always counts.
+// and could push the members' links off the best chain. It also ends at a restore, because a sync
+// may have followed the backup. At a site, the setting always counts.
 //
 //   RECORD_FIRST_NODE  no key -> u8 enum first_node. Missing or empty: FIRST_NODE_AS_SET
 //   RECORD_RENEWED     no key, no value; the owner has turned it on again since the last sync. A
@@ -8,8 +9,8 @@
 //
 //   state      begins                                   without a renewal, the node is first
 //   AS_SET     with the store                           if the setting is on
-//   ENDED_SET  at a sync while it is *forced*           never
-//   ENDED      at a sync or a later start without that  if it is forced anew
+//   ENDED_SET  at an end while it is *forced*           never
+//   ENDED      at an end or a later start without that  if it is forced anew
 //
 // A flag, a variable or the owner's file forces the setting. A value in setup.conf does not:
 // outside a site, Settings saves it only for a new pool, so it is outdated after any sync.
@@ -59,11 +60,14 @@ bool swarm_first_node_load(struct swarm *swarm)
     uint8_t value = FIRST_NODE_AS_SET;
     struct buffer out = buffer_init_fixed(&value, 1);
     enum found renewed = record_get(swarm->core->store, RECORD_RENEWED, RECORD_NO_KEY, &out);
-    if (renewed == FOUND_LATER ||
+    enum found restored = record_any(swarm->core->store, RECORD_RESTORED, RECORD_NO_KEY);
+    if (renewed == FOUND_LATER || restored == FOUND_LATER ||
         record_get(swarm->core->store, RECORD_FIRST_NODE, RECORD_NO_KEY, &out) == FOUND_LATER)
         return false;
     swarm->is_first_renewed = renewed == FOUND_YES;
     swarm->first_node = value < FIRST_NODE_STATES_COUNT ? value : FIRST_NODE_ENDED_SET;
+    if (restored == FOUND_YES && !config_is_site(config))
+        keep(swarm, FIRST_NODE_ENDED_SET, false);
     if (swarm->first_node == FIRST_NODE_ENDED_SET && !is_forced(config))
         keep(swarm, FIRST_NODE_ENDED, swarm->is_first_renewed);
     if (is_forced(config) && !swarm_is_first_node(swarm))

@@ -321,9 +321,10 @@ static void begin(struct swarm *swarm)
     log_begin(swarm);
 }
 
+// After the end of First node, the setting may be gone, and a restored store may know no peer.
 static bool needs_seed(const struct swarm *swarm)
 {
-    return !swarm->has_saved && !swarm->has_rendezvous &&
+    return !swarm->has_saved && !swarm->has_rendezvous && swarm->first_node == FIRST_NODE_AS_SET &&
            !config_setup_is_founder(swarm->core->config) && !swarm_is_first_node(swarm);
 }
 

@@ -184,8 +184,6 @@ function makeBackup(context) {
         make('h3', {}, 'Restore a backup'),
         makeRestore({
             path: 'api/v1/restore', headers: () => ({ 'X-Shoal-Csrf': context.csrf() }),
-            question: 'Replace the settings and payments of this node by those of the backup? ' +
-                'A backup of another node also replaces keys and accounts.',
             onDone: announceRestore }));
     return backup.card;
 }

@@ -17,11 +17,10 @@ const RESTARTS = 'The node restarts with the backup.';
  * @property {() => Record<string, string>} headers - That prove the right to restore.
  * @property {(note: string) => void} onDone - The node restarts with the backup.
  * @property {() => string | undefined} [proxy] - That the owner has chosen in the setup.
- * @property {string} [question] - To confirm first.
  */
 
 /** @typedef {{ upload: string, state: string, received: number, piece_max: number,
- *     note: string | null }} Progress */
+ *     side: string | null, note: string | null }} Progress */
 
 /** @param {number} ms */
 function pause(ms) {
@@ -66,20 +65,21 @@ function readPiece(file, { received, piece_max: size }) {
  * @param {File} file
  * @param {string} choices - Parameters of the first request.
  * @param {(progress: Progress) => void} show
- * @returns {Promise<Progress>} The last one.
+ * @returns {Promise<Progress>} The last one. Unless the node restarts, nothing has changed.
  */
 async function upload(options, file, choices, show) {
     /** @type {Progress | null} */
     let progress = null;
     const proxy = options.proxy?.();
-    let hasMissed = false, onlyPiecesFail = false;
+    let hasMissed = false, onlyPiecesFail = false, isConfirmed = false;
     for (let misses = 0; misses < RETRIES_MAX;) {
         // After a miss, a request without a body tells how far the node has got.
         /** @type {Progress | null} */
         const next = progress === null ?
-            await post(options, `bytes=${file.size}&${choices}${
+            await post(options, `bytes=${file.size}&confirm=1&${choices}${
                 proxy === undefined ? '' : `&proxy=${encodeURIComponent(proxy)}`}`) :
-            await post(options, `upload=${progress.upload}&offset=${progress.received}`,
+            await post(options, `upload=${progress.upload}&offset=${progress.received}&confirm=${
+                isConfirmed ? 1 : 0}`,
                        hasMissed ? undefined : await readPiece(file, progress));
         onlyPiecesFail = !hasMissed; // the request before this one had an answer
         hasMissed = next === null;
@@ -90,6 +90,13 @@ async function upload(options, file, choices, show) {
         progress = next ?? progress;
         if (next?.state === 'restarting')
             return next;
+        if (next?.state === 'ready' && !isConfirmed) {
+            // An empty node has nothing to lose.
+            isConfirmed = next.side === null ||
+                (next.side !== 'undecided' && await isMeant(next.note ?? '', LABEL));
+            if (!isConfirmed)
+                return next;
+        }
         if (next !== null)
             show(next);
         if (next?.state !== 'receiving')
@@ -98,6 +105,24 @@ async function upload(options, file, choices, show) {
     throw new Error(onlyPiecesFail ?
         `The node answers, but the file does not arrive. Check any proxy before it. ${PROXY_ADVICE}` :
         'The node does not answer. Check that it runs, and try again');
+}
+
+/** @param {string} reason @returns {Promise<string>} A value of `take`, or '' for neither side. */
+function askForSide(reason) {
+    const dialog = make('dialog', { class: 'question', 'aria-label': 'Choose a side' },
+        make('form', { method: 'dialog' }, make('p', {}, reason),
+             make('p', { class: 'buttons' },
+                  make('button', { class: 'action', value: '', autofocus: '' }, 'Cancel'),
+                  make('button', { class: 'button', value: 'keep' }, 'Those of this node'),
+                  make('button', { class: 'button', value: 'all' }, 'Those of the backup'))));
+    document.body.append(dialog);
+    dialog.showModal();
+    return new Promise((resolve) => {
+        dialog.addEventListener('close', () => {
+            dialog.remove();
+            resolve(dialog.returnValue);
+        });
+    });
 }
 
 /** @param {RestoreOptions} options @returns {HTMLElement} */
@@ -115,8 +140,8 @@ export function makeRestore(options) {
              make('span', {}, 'The node that made the backup keeps running on another machine. ' +
                  'This one then gets an identity of its own: peers accept each identity once.')),
         make('label', { class: 'option' }, all,
-             make('span', {}, 'Even if this node made the backup, also take accounts, tokens, ' +
-                 'audit log, Stratum V2 keys and secret from it.')),
+             make('span', {}, 'Even if this node is newer, take pool, settings, accounts, keys, ' +
+                 'bans and receivers from the backup.')),
         button, bar, outcome);
 
     /** @param {Tone} tone @param {string} text */
@@ -124,15 +149,24 @@ export function makeRestore(options) {
         setTone(outcome, tone);
         setText(outcome, text);
     };
+    /** @param {File} file @param {string} take */
+    const send = (file, take) =>
+        upload(options, file, `identity=${twin.checked ? 'new' : 'keep'}&take=${take}`,
+               ({ state, received }) => {
+                   bar.hidden = state !== 'receiving';
+                   bar.value = received / Math.max(file.size, 1);
+                   say('idle', state === 'receiving' ? 'Sending the file. Keep this page open.' :
+                       'Checking the backup. A large one takes some minutes.');
+               });
     /** @param {File} file */
     const restore = async (file) => {
-        const choices = `identity=${twin.checked ? 'new' : 'keep'}${all.checked ? '&take=all' : ''}`;
-        const { note } = await upload(options, file, choices, ({ state, received }) => {
-            bar.hidden = state !== 'receiving';
-            bar.value = received / Math.max(file.size, 1);
-            say('idle', state === 'receiving' ? 'Sending the file. Keep this page open.' :
-                'Checking the backup. A large one takes some minutes.');
-        });
+        const first = await send(file, all.checked ? 'all' : 'data');
+        const take = first.side === 'undecided' ? await askForSide(first.note ?? '') : '';
+        const { state, note } = take === '' ? first : await send(file, take);
+        if (state !== 'restarting') {
+            say('idle', 'Nothing was changed.');
+            return;
+        }
         say('ok', `${RESTARTS} ${note ?? ''}`);
         form.reset();
         options.onDone(note ?? '');
@@ -140,8 +174,7 @@ export function makeRestore(options) {
     form.addEventListener('submit', (event) => event.preventDefault());
     form.addEventListener('submit', () => whileBusy(button, async () => {
         const file = input.files?.[0];
-        if (file === undefined ||
-            (options.question !== undefined && !await isMeant(options.question, LABEL)))
+        if (file === undefined)
             return;
         say('idle', 'Sending the file. Keep this page open.');
         await restore(file).catch((error) => say('bad', sentence(error.message)));

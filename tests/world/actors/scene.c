@@ -86,6 +86,12 @@ void scene_await_work(struct shoal *node)
     world_until(shoal_world(node), has_work(node), 10 * MINUTE);
 }
 
+void scene_resume_alone(struct shoal *node)
+{
+    shoal_ask(node, "{\"command\":\"first-node\",\"state\":\"on\"}");
+    scene_await_work(node);
+}
+
 void scene_start(struct scene *scene)
 {
     shoal_start(scene->node);

@@ -51,6 +51,8 @@ struct shoal *scene_add_node(const struct scene *scene, const char *name);
 struct shoal *scene_add_stranger(const struct scene *scene);
 // Advances until the node has work of its own for miners. With a pool file, it must be synced.
 void scene_await_work(struct shoal *node);
+// The only member of a pool turns First node on again, as after a restore, and awaits work.
+void scene_resume_alone(struct shoal *node);
 // The rig finds link 1. Shares up to that one are detached and earn no credit, because link 0 has
 // the pool's anchor as its block (protocol section 5).
 void scene_wake_pool(const struct scene *scene);

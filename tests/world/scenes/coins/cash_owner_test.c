@@ -256,7 +256,7 @@ WORLD_TEST(old_style_address_and_cashaddr_keep_their_own_payments_also_in_a_back
     shoal_configure(restored, "pool =\nfirst-node =\nstratum-listen =");
     shoal_run(restored, "restore %s", saved);
     shoal_start(restored);
-    scene_await_work(restored);
+    scene_resume_alone(restored);
     assert_contains(payments_of(restored, old), ",devchain,2101,");
     assert_null(strstr(payments_of(restored, old), COIN_DAEMON_CASH));
     assert_contains(payments_of(restored, address), "," COIN_DAEMON_CASH ",2101,");

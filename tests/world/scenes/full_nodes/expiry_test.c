@@ -44,13 +44,16 @@ static void assert_told(const struct home *home, const char *day, size_t count)
     assert_int_equal(dated, count);
 }
 
-// Only the restore repeats a notice, because the backup may be older than its all-clear.
+// Only the restore on a new machine repeats a notice, because the backup may be older than its
+// all-clear.
 static void restart_upgrade_and_restore(struct shoal *node, const char *backup)
 {
     shoal_run(node, "backup %s.%s", shoal_data(node), backup);
     shoal_stop(node);
+    shoal_lose_data(node);
     shoal_run(node, "restore %s.%s --replace", shoal_data(node), backup);
     shoal_start(node);
+    shoal_run(node, "first-node on");
     world_advance(shoal_world(node), 3 * MINUTE);
     assert_true(shoal_upgrade(node));
 }

@@ -177,7 +177,7 @@ WORLD_TEST(proxy_of_the_configuration_file_ends_with_its_line_also_after_a_resto
     struct shoal *node = start_hidden(world);
     back_up(node);
     shoal_configure(node, "proxy = tor:9050");
-    restore(node, "");
+    restore(node, " --all");
     assert_is_hidden(node);
     shoal_configure(node, "proxy ="); // deletes the line
     assert_stays_direct(node);

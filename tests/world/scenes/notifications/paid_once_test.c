@@ -119,12 +119,35 @@ WORLD_TEST(waiting_message_follows_the_node_into_another_pool)
     assert_int_equal(announced(site.hook, PAYMENT), sats);
 }
 
+// On a new machine, the node cannot know what it has reported since the backup.
 static void restore(const struct site *site)
 {
     struct shoal *node = site->scene.node;
     shoal_stop(node);
-    shoal_run(node, "restore %s.backup --replace", shoal_data(node));
+    shoal_lose_data(node);
+    shoal_run(node, "restore %s.backup", shoal_data(node));
     shoal_start(node);
+    shoal_run(node, "first-node on");
+}
+
+WORLD_TEST(restore_over_the_same_node_repeats_no_payment_and_drops_no_waiting_one)
+{
+    struct site site = begin(scene_prepare(world));
+    struct shoal *node = site.scene.node;
+    int64_t sats = pay(&site, site.scene.rig);
+    shoal_run(node, "backup %s.backup", shoal_data(node));
+    confirm(&site);
+    inbox_set(site.hook, INBOX_FAILS);
+    sats += pay(&site, site.scene.rig);
+    confirm(&site);
+    shoal_stop(node);
+    inbox_set(site.hook, INBOX_ACCEPTS);
+    for (int i = 0; i < 2; i++)
+        shoal_run(node, "restore %s.backup --replace", shoal_data(node));
+    shoal_start(node);
+    world_advance(world, HOUR);
+    assert_int_equal(announced(site.hook, PAYMENT), sats);
+    assert_int_equal(inbox_count(site.hook, SUMMARY), 0);
 }
 
 WORLD_TEST(one_summary_replaces_the_repeats_after_a_restore)

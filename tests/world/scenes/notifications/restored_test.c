@@ -1,4 +1,5 @@
-// A backup holds what was reported until then. The owner may have read since that it has ended.
+// A backup holds what was reported until then. The owner may have read since that it has ended,
+// which a new machine cannot know.
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/scene.h"
 #include "tests/world/command.h"
@@ -25,18 +26,24 @@ static void back_up(const struct scene *scene)
     shoal_run(scene->node, "backup %s.backup", shoal_data(scene->node));
 }
 
+static void move(struct shoal *node)
+{
+    shoal_lose_data(node);
+    shoal_run(node, "restore %s.backup", shoal_data(node));
+    shoal_start(node);
+    shoal_run(node, "first-node on");
+}
+
 static void restore(const struct scene *scene)
 {
-    shoal_run(scene->node, "restore %s.backup --replace", shoal_data(scene->node));
-    shoal_start(scene->node);
+    move(scene->node);
     world_advance(scene->world, WAIT);
 }
 
 static void restore_briefly(const struct scene *scene)
 {
     shoal_stop(scene->node);
-    shoal_run(scene->node, "restore %s.backup --replace", shoal_data(scene->node));
-    shoal_start(scene->node);
+    move(scene->node);
     world_advance(scene->world, SECOND);
 }
 
@@ -151,11 +158,24 @@ WORLD_TEST(return_of_a_worker_is_reported_whenever_it_follows_the_restore)
         rig_disconnect(scene.rig);
         back_up(&scene);
         shoal_stop(scene.node);
-        shoal_run(scene.node, "restore %s.backup --replace", shoal_data(scene.node));
-        shoal_start(scene.node);
+        move(scene.node);
         world_advance(world, delay_ms);
         assert_true(rig_connect(scene.rig));
         rig_submit(scene.rig, SHARE_PLAIN);
         world_until(world, inbox_count(hook, BACK) == 1, WAIT);
     }
+}
+
+WORLD_TEST(restore_over_the_same_node_repeats_no_alarm)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = begin(world);
+    rig_disconnect(scene.rig);
+    back_up(&scene);
+    shoal_stop(scene.node);
+    shoal_run(scene.node, "restore %s.backup --replace", shoal_data(scene.node));
+    shoal_start(scene.node);
+    shoal_run(scene.node, "first-node on");
+    world_advance(world, 2 * WAIT);
+    assert_int_equal(inbox_count(hook, AWAY), 1);
 }

@@ -74,7 +74,7 @@ WORLD_TEST(restored_node_has_keys_accounts_shares_blocks_and_configuration)
     assert_int_equal(output.status, 0);
     shoal_start(restored);
     assert_string_not_equal(text_at(shoal_ask(restored, "audit"), "entries.0.action"), "restore");
-    scene_await_work(restored);
+    scene_resume_alone(restored);
     assert_string_equal(text_at(shoal_ask(restored, "dht"), "own.node_id"), identity);
     assert_string_equal(text_at(shoal_ask(restored, "status"), "stratum.authority_key"), authority);
     assert_string_equal(text_at(shoal_ask(restored, "blocks"), "blocks.0.id"),
@@ -155,7 +155,7 @@ WORLD_TEST(restored_node_keeps_the_newest_days_of_its_backup_for_databases)
         shoal_run(scene.node, "restore %s --replace", saved);
         for (int start = 0; start < 2; start++) {
             shoal_start(scene.node);
-            scene_await_work(scene.node);
+            scene_resume_alone(scene.node);
             rig_submit(rig_start(scene.node, "ana.rig"), SHARE_PLAIN);
             assert_string_equal(shoal_run(scene.node, "work --restored"), work);
             if (start > 0)

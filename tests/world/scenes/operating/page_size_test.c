@@ -67,12 +67,16 @@ static void move(struct world *world, long from, long to)
     shoal_stop(scene.node);
     page_size = from;
     shoal_run(scene.node, "restore %s --replace", saved);
+    shoal_start(scene.node);
+    scene_resume_alone(scene.node);
+    shoal_stop(scene.node);
     mine_on(&scene, 2);
     assert_int_equal(shoal_logged(scene.node, "damaged"), 0);
 
     shoal_stop(scene.node);
     assert_int_not_equal(damage_store(scene.node, DAMAGE_PAYMENTS, 1), 0);
-    scene_start(&scene);
+    shoal_start(scene.node);
+    scene_resume_alone(scene.node);
     assert_int_equal(pages_of(world, data), from); // the repair has made a new file
     world_until(world, count_payments(&scene) == 3, 10 * MINUTE);
 }

@@ -156,7 +156,8 @@ WORLD_TEST(loss_of_the_marks_before_the_summary_of_a_restore_repeats_no_payment)
     world_until(world, inbox_count(owner.hook, PAYMENT) == 1, HOUR);
     shoal_stop(node);
     coin_daemon_stop(owner.scene.daemon);
-    shoal_run(node, "restore %s/saved --replace", world_folder(world));
+    shoal_lose_data(node);
+    shoal_run(node, "restore %s/saved", world_folder(world));
     start(node);
     restart_damaged(node, "notify-paid");
     coin_daemon_start(owner.scene.daemon);

@@ -204,19 +204,16 @@ WORLD_TEST(restore_over_the_same_node_keeps_its_access_unless_all_is_asked_for)
         const char *audit = text_of(world, data, "audit.log"), *secret = secret_of(world, data);
         assert_string_not_equal(secret, secret_of(world, saved));
         assert_string_not_equal(accounts, text_of(world, saved, "accounts.json"));
-        const char *out = shoal_run(scene.node, "restore %s --replace", saved);
-        assert_contains(out, "audit log");
+        assert_contains(shoal_run(scene.node, "restore %s --replace --json", saved),
+                        "\"side\":\"node\"");
         assert_string_equal(text_of(world, data, "accounts.json"), accounts);
         assert_string_equal(text_of(world, data, "audit.log"), audit);
-        if (secret[0] == '\0') // as if it were lost
-            secret = secret_of(world, saved);
         assert_string_equal(secret_of(world, data), secret);
-        scene_start(&scene);
+        shoal_start(scene.node);
         assert_string_equal(secret_of(world, data), secret);
         shoal_stop(scene.node);
 
-        assert_null(
-            strstr(shoal_run(scene.node, "restore %s --replace --all", saved), "audit log"));
+        shoal_run(scene.node, "restore %s --replace --all", saved);
         assert_string_equal(text_of(world, data, "accounts.json"),
                             text_of(world, saved, "accounts.json"));
         assert_string_equal(text_of(world, data, "audit.log"), text_of(world, saved, "audit.log"));
@@ -255,20 +252,24 @@ WORLD_TEST(only_a_missing_or_damaged_file_of_the_same_node_comes_from_the_backup
     }
 }
 
-WORLD_TEST(secret_of_another_pool_does_not_stay)
+WORLD_TEST(damaged_settings_of_another_pool_bring_back_neither_its_secret_nor_a_replaced_one)
 {
-    struct pool_error error;
     struct scene scene = scene_prepare(world);
     const char *saved = save_and_withdraw(&scene, "'new_secret':'1'");
-    const char *data = shoal_data(scene.node), *accounts = text_of(world, data, "accounts.json");
-    assert_true(pool_set(&scene.pool, "name", "other", &error) && pool_finish(&scene.pool, &error));
-    struct buffer text = buffer_init(SIZE_MAX);
-    pool_write_text(&scene.pool, &text);
-    write_file(world_text(world, "%s.pool", data), text.data, text.size);
-    buffer_clear(&text);
-    shoal_run(scene.node, "restore %s --replace", saved);
-    assert_string_equal(secret_of(world, data), secret_of(world, saved));
-    assert_string_equal(text_of(world, data, "accounts.json"), accounts);
+    const char *data = shoal_data(scene.node), *secret = secret_of(world, data);
+    scene_start(&scene);
+    assert_int_equal(client_post(client_with_role(scene.node, "admin"), "settings/pool",
+                                 "{'pool':'new','pool_name':'other','hashrate':'1 kH/s'}")
+                         .status,
+                     200);
+    world_advance(world, 15 * SECOND);
+    shoal_stop(scene.node);
+    assert_string_not_equal(secret_of(world, data), secret);
+    const char *stray = world_text(world, "oops\n%s", text_of(world, data, "setup.conf"));
+    write_file(path_of(world, data, "setup.conf"), stray, strlen(stray));
+    assert_contains(shoal_run(scene.node, "restore %s --replace --json", saved),
+                    "\"changes_pool\":true");
+    assert_string_equal(secret_of(world, data), secret);
 }
 
 WORLD_TEST(each_replaced_store_is_kept_and_named_with_its_size)
@@ -297,7 +298,8 @@ WORLD_TEST(restore_leads_back_from_a_release_with_more_settings)
     write_file(path_of(world, shoal_data(scene.node), "setup.conf"), later, strlen(later));
     assert_contains(shoal_try(scene.node, "config").error, "fan-limit");
     shoal_run(scene.node, "restore %s --replace", saved);
-    scene_start(&scene);
+    shoal_start(scene.node);
+    scene_resume_alone(scene.node);
 }
 
 WORLD_TEST(identity_for_a_proxy_is_not_saved)

@@ -1,4 +1,5 @@
-// After a restore, a deleted setting is gone, and those that only the backup has stay.
+// After a restore of all settings, a deleted setting is gone, and those that only the backup has
+// stay.
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -30,7 +31,8 @@ static struct command_output save_and_restore(struct shoal *node, const char *fl
     shoal_start(node);
     shoal_run(node, "backup %s/saved", folder);
     shoal_stop(node);
-    struct command_output output = shoal_try(node, "restore %s/saved --replace%s", folder, flags);
+    struct command_output output =
+        shoal_try(node, "restore %s/saved --replace --all%s", folder, flags);
     assert_int_equal(output.status, 0);
     return output;
 }

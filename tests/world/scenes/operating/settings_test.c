@@ -762,7 +762,7 @@ WORLD_TEST(downloaded_backup_restores_the_node)
                      0);
     use_filling(owner.scene.node, false);
     shoal_start(owner.scene.node);
-    scene_await_work(owner.scene.node);
+    scene_resume_alone(owner.scene.node);
     assert_string_equal(text_at(shoal_ask(owner.scene.node, "dht"), "own.node_id"), identity);
     assert_string_equal(value_of(&owner, "coin-price"), "7");
     client_read(client_new(owner.scene.node, "visitor"), "shares/%s", grain);

@@ -130,7 +130,6 @@ WORLD_TEST(uploaded_backup_replaces_the_running_node)
         struct upload upload = begin_upload(node, file, choices[i]);
         assert_string_equal(text_at(send_all(&upload).json, "state"), "restarting");
         world_advance(world, 5 * SECOND);
-        scene_await_work(node);
         assert_int_equal(strcmp(identity_of(node), identity) == 0, i == 1);
         struct json_value entry = json_first(json_get(shoal_ask(node, "audit"), "entries"));
         assert_string_equal(text_at(entry, "action"), "restore");
@@ -198,6 +197,45 @@ WORLD_TEST(upload_over_the_same_node_keeps_its_access_unless_all_is_asked_for)
     assert_contains(restore_as(sign_in(node), node, file, "keep&take=all"), "store.replaced.2 (");
     assert_int_equal(status_for(later), 401);
     assert_false(truth_at(shoal_ask(node, "dht"), "is_private"));
+}
+
+// As the browser does it.
+WORLD_TEST(upload_says_which_side_counts_and_waits_for_the_owner)
+{
+    struct scene scene = scene_begin(world);
+    struct shoal *node = scene_add_node(&scene, "moved");
+    const char *token = shoal_run(scene.node, "token create --role admin --label both");
+    struct client *old = client_new(scene.node, "owner"), *admin = client_new(node, "owner");
+    token = world_text(world, "%.*s", (int)strcspn(token, "\n"), token);
+    client_set_token(old, token);
+    client_set_token(admin, token);
+    shoal_run(scene.node, "backup %s.saved", shoal_data(scene.node));
+    shoal_run(node, "restore %s.saved", shoal_data(scene.node));
+    shoal_run(scene.node, "account add ada --role admin <" PASSWORD);
+    struct answer file = client_get(old, "backup.tar");
+    shoal_stop(scene.node);
+    shoal_start(node);
+
+    struct upload upload = begin_upload_as(admin, node, file, "keep&confirm=1");
+    struct json_value ready = send_all(&upload).json;
+    assert_string_equal(text_at(ready, "state"), "ready");
+    assert_string_equal(text_at(ready, "side"), "backup");
+    assert_false(truth_at(ready, "changes_pool"));
+    shoal_run(node, "token create --role viewer --label meanwhile");
+    const char *confirm = world_text(world, "%s&confirm=1", upload.path);
+    assert_int_equal(client_post(admin, confirm, nullptr).status, 400);
+
+    upload = begin_upload_as(admin, node, file, "keep");
+    assert_int_equal(send_all(&upload).status, 409);
+    upload = begin_upload_as(admin, node, file, "keep&confirm=1");
+    assert_string_equal(text_at(send_all(&upload).json, "side"), "undecided");
+    upload = begin_upload_as(admin, node, file, "keep&confirm=1&take=keep");
+    assert_string_equal(text_at(send_all(&upload).json, "side"), "node");
+    assert_int_equal(shoal_logged(node, "restarting"), 0);
+    confirm = world_text(world, "%s&confirm=1", upload.path);
+    assert_string_equal(text_at(client_post(admin, confirm, nullptr).json, "state"), "restarting");
+    world_advance(world, 5 * SECOND);
+    assert_int_equal(count_at(shoal_ask(node, "tokens"), "tokens"), 2);
 }
 
 WORLD_TEST(download_from_a_full_disk_is_whole_and_its_upload_hides_no_setting)

@@ -364,7 +364,8 @@ WORLD_TEST(restore_brings_no_authority_key_back_that_has_gone_offline)
     shoal_stop(node);
     assert_int_equal(unlink(file_of(node, "authority.key")), 0);
     shoal_run(node, "restore %s.saved --replace", shoal_data(node));
-    scene_start(&scene);
+    shoal_start(node);
+    scene_resume_alone(node);
     assert_is_offline(node);
     shoal_stop(node);
     shoal_run(node, "restore %s.saved --replace --all", shoal_data(node));
@@ -395,7 +396,7 @@ WORLD_TEST(certificate_survives_an_upgrade_and_a_restore)
     shoal_run(node, "restore %s --replace", online);
     shoal_start(second);
     shoal_start(node);
-    scene_await_work(second);
+    scene_resume_alone(second);
     assert_is_offline(second);
     assert_string_equal(authority_of(node), own);
     assert_false(has_file(node, "miners-v2.key"));

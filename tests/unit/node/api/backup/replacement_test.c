@@ -9,6 +9,8 @@
 #include "tests/support/test_folder.h"
 #include "tests/support/unit.h"
 
+#define EARLIER BACKUP_CHAIN "/0123456789abcdef.mdb" // it moves to a name with a number
+
 enum fault {
     FAULT_ONCE,    // one call fails
     FAULT_FOREVER, // it and all later ones
@@ -73,6 +75,7 @@ static const struct {
     {"authority.key", nullptr, "new authority"},
     {BACKUP_ACCOUNTS, "old accounts", nullptr},
     {"lockouts", nullptr, nullptr},
+    {EARLIER, "earlier store", "restored store"},
 };
 #define FILES_COUNT (sizeof(files) / sizeof(files[0]))
 
@@ -111,6 +114,8 @@ static bool replace(const char *data)
         else
             is_good = fill(replacement_add(replacement, files[i].name, &error), files[i].new);
     }
+    if (is_good)
+        replacement_move(replacement, EARLIER, EARLIER ".1");
     is_good = is_good && replacement_commit(replacement, &error);
     replacement_close(replacement);
     return is_good;
@@ -154,7 +159,7 @@ static bool has_text(const char *data, const char *name, const char *wanted)
 
 static bool has_all(const char *data, bool is_new)
 {
-    bool is_same = true;
+    bool is_same = has_text(data, EARLIER ".1", is_new ? "earlier store" : nullptr);
     for (size_t i = 0; i < FILES_COUNT && is_same; i++)
         is_same = has_text(data, files[i].name, is_new ? files[i].new : files[i].old);
     return is_same;

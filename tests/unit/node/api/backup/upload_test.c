@@ -28,7 +28,6 @@ struct fixture {
     struct error note, error;
     struct config restored;
     const char *prefix; // of the names in the archive
-    bool wants_new_identity;
 };
 
 static int set_up(void **state)
@@ -110,8 +109,7 @@ static bool commit(struct fixture *fixture)
 {
     const struct buffer *archive = &fixture->archive;
     struct error *error = &fixture->error;
-    struct backup_upload *upload =
-        backup_upload_new(&fixture->machine, !fixture->wants_new_identity);
+    struct backup_upload *upload = backup_upload_new(&fixture->machine);
     bool is_good = backup_upload_begin(upload, archive->size, error);
     for (size_t at = 0; is_good && at < archive->size; at += 300)
         is_good = backup_upload_add(upload, archive->data + at,
@@ -268,7 +266,7 @@ UNIT_TEST(own_identity_for_a_proxy_stays_unless_a_new_one_is_wanted, set_up, tea
     close(backup_create(data, IDENTITY_PROXY_FILE_NAME, &fixture->error));
     restore(fixture, LOCAL "stratum-listen =\n");
     assert_true(backup_has(data, IDENTITY_PROXY_FILE_NAME));
-    fixture->wants_new_identity = true;
+    fixture->machine.plan.wants_new_identity = true;
     restore(fixture, LOCAL "stratum-listen =\n");
     assert_false(backup_has(data, IDENTITY_PROXY_FILE_NAME));
 }
@@ -288,7 +286,7 @@ UNIT_TEST(part_may_be_larger_than_a_small_file, set_up, tear_down)
 UNIT_TEST(file_without_room_on_the_disk_is_refused_before_its_first_byte, set_up, tear_down)
 {
     struct fixture *fixture = *state;
-    struct backup_upload *upload = backup_upload_new(&fixture->machine, true);
+    struct backup_upload *upload = backup_upload_new(&fixture->machine);
     assert_false(backup_upload_begin(upload, UINT64_C(1) << 53, &fixture->error));
     assert_has(&fixture->error, "MB are free");
     backup_upload_free(upload);
@@ -343,10 +341,10 @@ UNIT_TEST(start_removes_only_an_upload_whose_process_has_ended, set_up, tear_dow
 {
     struct fixture *fixture = *state;
     char path[TEST_PATH_SIZE];
-    struct backup_upload *upload = backup_upload_new(&fixture->machine, true);
+    struct backup_upload *upload = backup_upload_new(&fixture->machine);
     assert_true(backup_upload_begin(upload, 1, &fixture->error));
     backup_upload_discard(fixture->folder.path);
-    struct backup_upload *second = backup_upload_new(&fixture->machine, true);
+    struct backup_upload *second = backup_upload_new(&fixture->machine);
     assert_false(backup_upload_begin(second, 1, &fixture->error));
     assert_has(&fixture->error, "an earlier upload");
     backup_upload_free(second);
@@ -399,7 +397,7 @@ UNIT_TEST(upload_is_not_ready_if_its_client_cannot_be_saved, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char path[TEST_PATH_SIZE];
-    struct backup_upload *upload = backup_upload_new(&fixture->machine, true);
+    struct backup_upload *upload = backup_upload_new(&fixture->machine);
     assert_true(backup_upload_begin(upload, 1, &fixture->error));
     test_folder_file(&fixture->folder, "restore.upload/restore.client", path);
     assert_int_equal(mkdir(path, 0700), 0);
