@@ -282,6 +282,7 @@ WORLD_TEST_V1(unknown_asic_can_use_each_job_of_a_split, OWN_PROTOCOL)
                           .daemon = coin_daemon_new_main(world, "daemon", MAIN_BITCOIN, 0)};
     assert_true(pool_built_in_find("bitcoin", &scene.pool));
     assert_true(pool_set(&scene.pool, "name", "club", &error) && pool_finish(&scene.pool, &error));
+    coin_daemon_mine(scene.daemon, 1); // with only the old anchor, the daemon has stalled
     struct hall hall = with_node(scene);
     shoal_give_identity(hall.scene.node);
     hall.other = foreign_pool_new(world, "other");
