@@ -48,8 +48,8 @@ static void raise_heights(struct row_heights *heights, struct row_heights to)
 // A script without an address has no rows. Payments above `limit` count as not yet made, or as not
 // yet mature; nullptr: there is none. Returns the heights of the added rows.
 static struct row_heights add_rows(const struct document_sources *sources, struct view_payee payee,
-                                   const struct payment *payments, size_t count,
-                                   const struct row_heights *limit, struct payment_csv *file)
+                                   struct payment_list payments, const struct row_heights *limit,
+                                   struct payment_csv *file)
 {
     struct row_heights added = {};
     struct payment_csv_row row;
@@ -57,9 +57,9 @@ static struct row_heights add_rows(const struct document_sources *sources, struc
     snprintf(row.coin, sizeof(row.coin), "%s", document_coin_label(sources, payee.coin));
     if (!address_encode(document_chain_params(sources, payee.coin), payee.script, row.address))
         return added;
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = 0; i < payments.count; i++) {
         const struct view_payment paid =
-            view_recorded_payment(sources->view, payee.coin, payee.script, &payments[i]);
+            view_recorded_payment(sources->view, payee.coin, payee.script, &payments.items[i]);
         if (limit != nullptr && paid.height > limit->all)
             continue;
         row.time_s = paid.time_s;
@@ -141,8 +141,8 @@ static void read_address_page(const struct document_sources *sources, struct doc
         paid->walk.count_max = PAYMENT_WALK_PAGE_MAX - out->file.rows_count;
         document_found(call, payment_walk_read(sources->store, &paid->walk, &page));
         paid->total = page.payments.count;
-        add_rows(sources, (struct view_payee){paid->coin, &paid->script}, page.payments.items,
-                 paid->total, nullptr, &out->file);
+        add_rows(sources, (struct view_payee){paid->coin, &paid->script}, page.payments, nullptr,
+                 &out->file);
         payment_page_clear(&page);
         if (!paid->walk.is_done)
             break;
@@ -226,8 +226,10 @@ static void add_miners(const struct document_sources *sources, struct document_c
         if (walk->filter != nullptr && !payee.is_known_here)
             note_login(sources, payee.payee, file);
         else if (!is_guest || !out->omits_guests)
-            add_rows(sources, payee.payee, &page.payments.items[run->first], run->count, nullptr,
-                     file);
+            add_rows(sources, payee.payee,
+                     (struct payment_list){.items = &page.payments.items[run->first],
+                                           .count = run->count},
+                     nullptr, file);
     }
     payment_page_clear(&page);
 }
@@ -552,8 +554,9 @@ static struct file_pass *write_batch(const struct document_sources *sources,
     for (const struct view_paid *at = paid->payees; at < paid->payees + paid->count; at++) {
         struct row_heights *heights = &pass->first.heights[at->coin];
         raise_heights(heights,
-                      add_rows(sources, (struct view_payee){at->coin, &at->script}, at->list.items,
-                               at->ready, pass->first.has_ended ? heights : nullptr, &pass->file));
+                      add_rows(sources, (struct view_payee){at->coin, &at->script},
+                               (struct payment_list){.items = at->list.items, .count = at->ready},
+                               pass->first.has_ended ? heights : nullptr, &pass->file));
     }
     if (paid->is_done)
         add_pass_notes(sources, call, pass);
