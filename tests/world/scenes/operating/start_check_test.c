@@ -43,6 +43,13 @@ WORLD_TEST(settings_that_stop_the_start_fail_the_check)
     }
 }
 
+WORLD_TEST(reload_names_a_setting_as_the_manual_does)
+{
+    struct scene scene = scene_begin(world);
+    shoal_configure(scene.node, "first-node =");
+    assert_contains(shoal_run(scene.node, "reload"), "first-node: ");
+}
+
 WORLD_TEST(missing_seed_is_only_a_warning)
 {
     struct scene scene = scene_prepare(world);
