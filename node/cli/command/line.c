@@ -294,6 +294,22 @@ static void list_verbs(const struct command *command, char *out, size_t size)
     }
 }
 
+// True if the current word, which is misplaced, may be a password or its part after a space.
+static bool may_be_password(const struct gathering *gathering)
+{
+    const struct command_line *line = gathering->line;
+    for (int i = 0; i < gathering->at - 1; i++) {
+        if (strncmp(line->argv[i], "--", 2) == 0 && strstr(line->argv[i], "password") != nullptr)
+            return true;
+    }
+    return strcmp(line->command->name, "account") == 0 && gathering->arguments_count > 0;
+}
+
+static bool refuse_password(const struct command_line *line)
+{
+    return refuse(line, "unexpected argument, not shown because it may be a password");
+}
+
 static bool add_argument(struct gathering *gathering, const char *word)
 {
     struct command_line *line = gathering->line;
@@ -311,6 +327,8 @@ static bool add_argument(struct gathering *gathering, const char *word)
     }
     if (gathering->arguments_count == COMMAND_ARGUMENTS_MAX ||
         !synopsis_word(line, gathering->arguments_count, wanted, &is_optional)) {
+        if (may_be_password(gathering))
+            return refuse_password(line);
         plain_text_note(text_span_of(word), note); // a flag may have a pasted Unicode dash
         return refuse(line, "unexpected argument \"%.100s\"%s", word, note);
     }
@@ -356,9 +374,11 @@ static bool gather(struct gathering *gathering)
         if (!gathering->is_remainder && strncmp(text, "--", 2) == 0)
             is_good = add_flag(gathering, text);
         else if (!gathering->is_remainder && text[0] == '-' && text[1] != '\0')
-            is_good =
-                !explain_daemon_flag(gathering->line, text) &&
-                refuse(gathering->line, "\"%.100s\" is not a flag; flags begin with --", text);
+            is_good = !explain_daemon_flag(gathering->line, text) &&
+                      (may_be_password(gathering)
+                           ? refuse_password(gathering->line)
+                           : refuse(gathering->line,
+                                    "\"%.100s\" is not a flag; flags begin with --", text));
         else
             is_good = add_argument(gathering, text);
         if (!is_good)

@@ -191,6 +191,14 @@ WORLD_TEST(no_refusal_repeats_a_part_of_a_password)
         assert_int_equal(answer.status, 400);
         assert_null(strstr(answer.text, "hush"));
     }
+    static const char *const commands[] = {"account add tom hush", "account password ada -hush",
+                                           "config --daemon-password two hush",
+                                           "pool new --daemon-password two p hush"};
+    for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
+        struct command_output said = shoal_try(scene.node, "%s", commands[i]);
+        assert_int_equal(said.status, 2);
+        assert_null(strstr(said.error, "hush"));
+    }
 }
 
 // A directory in the place of a file makes its writes fail.
