@@ -204,7 +204,7 @@ uint64_t store_entry_size(const struct store_entry *entry);
 // can be read, not put. The first commit of puts raises an older one. A repair keeps it, so that
 // the release of that schema can still use the file; only schema 1 becomes 2, with its checksums.
 // If this record itself is lost, the schema is unknown, and a repair writes STORE_SCHEMA.
-#define STORE_SCHEMA     8
+#define STORE_SCHEMA     9
 #define STORE_SCHEMA_KEY "schema"
 bool store_is_schema_record(enum store_table table, const void *key, size_t key_size);
 // The schema of the last commit; STORE_SCHEMA if it cannot be read.
