@@ -30,9 +30,10 @@ OTHER_READERS = (
     "node/config/values/daemon_setting.c",
     "node/web/settings/daemon_service.js",
 )
-# Files that word banners.
+# Files that word banners, or other texts that page and terminal show alike.
 BANNERS = (
     "node/view/problems/",
+    "node/api/backup/plan_text.c",
     "node/view/work/borrowing.c",
     "node/view/node/proxy.c",
     "node/api/documents/problems.c",
