@@ -10,6 +10,7 @@
 #include "node/config/topic.h"
 #include "node/config/values/daemon_setting.h"
 #include "node/config/values/data_path.h"
+#include "node/config/values/stray_word.h"
 #include "node/config/values/text_file.h"
 
 #define NAME_SIZE 128
@@ -94,14 +95,14 @@ static bool fail_key(struct ini_source *source, const char *key, const char *whe
         return config_reader_fail(source->reader,
                                   "%s: unknown setting (%s); [%s] is not a section: remove that "
                                   "line, or move \"%s\" above it",
-                                  name, where, section, key);
+                                  stray_word_show(name).text, where, section, key);
     if (daemon_setting_advice(key) != nullptr)
         return config_reader_unknown(source->reader, key, where);
     if (daemon_setting_is_network(section))
         return config_reader_fail(source->reader,
                                   "%s: unknown setting (%s); [%s] is a section of the full node's "
                                   "configuration, not of shoal's: remove it with its lines",
-                                  key, where, section);
+                                  stray_word_show(key).text, where, section);
     if (config_topic_find(name) != nullptr || daemon_setting_advice(name) != nullptr)
         return config_reader_unknown(source->reader, name, where);
     list_elsewhere(key, meant);
@@ -111,7 +112,7 @@ static bool fail_key(struct ini_source *source, const char *key, const char *whe
     }
     if (meant[0] != '\0')
         return config_reader_fail(source->reader, "%s: unknown setting (%s); did you mean %s?",
-                                  name, where, meant);
+                                  stray_word_show(name).text, where, meant);
     // A misspelt whole name, such as "notfy" below [stratum].
     const struct config_row *to_name = config_row_nearest(name), *to_key = config_row_nearest(key);
     bool is_whole = to_key != nullptr &&
@@ -171,7 +172,7 @@ static bool set_value(struct ini_source *source, const char *key, struct text_sp
                config_reader_fail(source->reader,
                                   "%s: unknown setting (%s); if a later release has saved it, "
                                   "delete that line or restore a backup of this release",
-                                  key, where);
+                                  stray_word_show(key).text, where);
     if (row == nullptr)
         return fail_key(source, key, where);
     if (strcmp(row->name, "config") == 0)

@@ -12,6 +12,7 @@
 #include "node/config/topic.h"
 #include "node/config/values/daemon_setting.h"
 #include "node/config/values/invitation_text.h"
+#include "node/config/values/stray_word.h"
 #include "node/io/crashes.h"
 #include "node/io/start_failure.h"
 #include "node/io/start_mark.h"
@@ -187,7 +188,7 @@ static bool explain_daemon_flag(const struct command_line *line, const char *tex
     const char *advice = daemon_setting_advice(text);
     if (advice == nullptr || line->command->keys == COMMAND_KEYS_NONE)
         return false;
-    command_fail(EXIT_MISUSED, "%.*s is %s", (int)strcspn(text, "="), text, advice);
+    command_fail(EXIT_MISUSED, "%s is %s", stray_word_show(text).text, advice);
     return true;
 }
 
@@ -196,9 +197,10 @@ static bool refuse_flag(const struct command_line *line, const char *name)
     struct command_pool_key pool_key;
     const char *best = nullptr;
     size_t least = SIZE_MAX;
+    const struct stray_word shown = stray_word_show(name);
     const struct config_topic *topic = config_topic_find(name);
     if (topic != nullptr) {
-        command_fail(EXIT_MISUSED, "unknown flag --%s; %s", name, topic->hint);
+        command_fail(EXIT_MISUSED, "unknown flag --%s; %s", shown.text, topic->hint);
         return false;
     }
     nearest_option(line->command->options, name, &least, &best);
@@ -212,8 +214,8 @@ static bool refuse_flag(const struct command_line *line, const char *name)
     if (row != nullptr && text_is_nearer(name, row->name, &least))
         best = row->name;
     if (best == nullptr)
-        return refuse(line, "unknown flag --%s", name);
-    command_fail(EXIT_MISUSED, "unknown flag --%s; did you mean --%s?", name, best);
+        return refuse(line, "unknown flag --%s", shown.text);
+    command_fail(EXIT_MISUSED, "unknown flag --%s; did you mean --%s?", shown.text, best);
     return false;
 }
 
@@ -302,7 +304,9 @@ static bool may_be_password(const struct gathering *gathering)
         if (strncmp(line->argv[i], "--", 2) == 0 && strstr(line->argv[i], "password") != nullptr)
             return true;
     }
-    return strcmp(line->command->name, "account") == 0 && gathering->arguments_count > 0;
+    return stray_word_may_be_login(line->argc - gathering->at + 1,
+                                   line->argv + gathering->at - 1) ||
+           (strcmp(line->command->name, "account") == 0 && gathering->arguments_count > 0);
 }
 
 static bool refuse_password(const struct command_line *line)
@@ -321,16 +325,17 @@ static bool add_argument(struct gathering *gathering, const char *word)
         if (line->verb != nullptr)
             return true;
         list_verbs(line->command, verbs, sizeof(verbs));
-        command_fail(EXIT_MISUSED, "unknown subcommand \"%.100s\"; use shoal %s %s", word,
-                     line->command->name, verbs);
+        command_fail(EXIT_MISUSED, "unknown subcommand \"%s\"; use shoal %s %s",
+                     stray_word_show(word).text, line->command->name, verbs);
         return false;
     }
     if (gathering->arguments_count == COMMAND_ARGUMENTS_MAX ||
         !synopsis_word(line, gathering->arguments_count, wanted, &is_optional)) {
         if (may_be_password(gathering))
             return refuse_password(line);
-        plain_text_note(text_span_of(word), note); // a flag may have a pasted Unicode dash
-        return refuse(line, "unexpected argument \"%.100s\"%s", word, note);
+        const struct stray_word shown = stray_word_show(word);
+        plain_text_note(text_span_of(shown.text), note); // a flag may have a pasted Unicode dash
+        return refuse(line, "unexpected argument \"%s\"%s", shown.text, note);
     }
     word = keep(line, word);
     if (!is_allowed(wanted, word)) {
@@ -377,8 +382,8 @@ static bool gather(struct gathering *gathering)
             is_good = !explain_daemon_flag(gathering->line, text) &&
                       (may_be_password(gathering)
                            ? refuse_password(gathering->line)
-                           : refuse(gathering->line,
-                                    "\"%.100s\" is not a flag; flags begin with --", text));
+                           : refuse(gathering->line, "\"%s\" is not a flag; flags begin with --",
+                                    stray_word_show(text).text));
         else
             is_good = add_argument(gathering, text);
         if (!is_good)

@@ -191,12 +191,38 @@ WORLD_TEST(no_refusal_repeats_a_part_of_a_password)
         assert_int_equal(answer.status, 400);
         assert_null(strstr(answer.text, "hush"));
     }
-    static const char *const commands[] = {"account add tom hush", "account password ada -hush",
+    static const char *const commands[] = {"account add tom hush",
+                                           "account password ada -hush",
                                            "config --daemon-password two hush",
-                                           "pool new --daemon-password two p hush"};
+                                           "pool new --daemon-password two p hush",
+                                           "config --daemon http://u:hush hush@127.0.0.1:1",
+                                           "config --daemon http://u:hush hush hush@127.0.0.1:1",
+                                           "config --daemon http://u:hush --hush@127.0.0.1:1",
+                                           "pool new p --daemon http://u:hush hush@127.0.0.1:1",
+                                           "config --daemon-password:hush",
+                                           "config --daemon-passwordhush",
+                                           "config --SECREThush",
+                                           "config -daemon-password=hush",
+                                           "config -rpcpassword:hush",
+                                           "status --daemon-password:hush",
+                                           "status --secrethush",
+                                           "status -secret=hush"};
     for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
         struct command_output said = shoal_try(scene.node, "%s", commands[i]);
         assert_int_equal(said.status, 2);
+        assert_null(strstr(said.error, "hush"));
+    }
+    static const char *const lines[] = {"daemon-password hush=hush", "[daemon]\npassword hush=hush",
+                                        "[main]\npasword hush=hush",
+                                        "secrethush=", "hush@127.0.0.1:1"};
+    const char *path = world_text(world, "%s.wrong", shoal_data(scene.node));
+    for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++) {
+        FILE *file = fopen(path, "w");
+        assert_non_null(file);
+        fputs(lines[i], file);
+        assert_int_equal(fclose(file), 0);
+        struct command_output said = shoal_try(scene.node, "config --config %s", path);
+        assert_contains(said.error, "unknown setting");
         assert_null(strstr(said.error, "hush"));
     }
 }
