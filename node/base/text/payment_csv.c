@@ -330,13 +330,14 @@ static void note_odd_prices(struct payment_csv *file, enum coin coin)
 {
     const struct prices *prices = &file->prices[coin];
     size_t count = 0;
-    for (size_t i = 0; i < prices->count; i++) {
-        const struct price *price = &prices->items[i];
+    for (size_t i = 1; i < prices->count; i++) {
+        const struct price *price = &prices->items[i], *before = price - 1;
         if (price->is_odd && count++ < ODD_NAMED_MAX)
             payment_csv_add_note(file,
-                                 "Check the price %s of %s in line %zu: it differs from the prices "
-                                 "beside it by a factor of ten or more.",
-                                 price->text, file->labels[coin], price->line);
+                                 "Check the prices of %s in line %zu (%s) and line %zu (%s): they "
+                                 "differ by a factor of ten or more.",
+                                 file->labels[coin], before->line, before->text, price->line,
+                                 price->text);
     }
     if (count > ODD_NAMED_MAX)
         payment_csv_add_note(file, "More prices of %s differ as much (%zu): check the whole table.",

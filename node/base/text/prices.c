@@ -14,7 +14,6 @@
 #define DAY_S      86400
 #define SHOWN_MAX  40   // bytes of a value in a message
 #define FACTOR_MAX 10   // largest plausible ratio of a price to its neighbour
-#define WITNESSES  2    // prices on each side of a jump that tell which of its two is the odd one
 #define TEXTS_MAX  1000 // titles, headings and remarks; a file with more is no table of prices
 
 static const char not_a_price[] = "is not a price: write it as 61000.00";
@@ -387,23 +386,11 @@ static bool is_jump(const struct price *a, const struct price *b)
     return fmax(left, right) > fmin(left, right) * (FACTOR_MAX - 1e-9);
 }
 
-// Of the two prices of each jump, marks the one that fewer prices around them resemble. So the
-// sound neighbours of a wrong price stay unmarked, also at the ends of the table.
+// Marks the later price of each jump. Either may be the wrong one, as wrong prices come in rows.
 static void mark_jumps(struct prices *prices)
 {
-    struct price *items = prices->items;
-    for (size_t i = 1; i < prices->count; i++) {
-        size_t against_earlier = 0, against_later = 0;
-        if (!is_jump(&items[i - 1], &items[i]))
-            continue;
-        for (size_t n = i > WITNESSES ? i - 1 - WITNESSES : 0;
-             n <= i + WITNESSES && n < prices->count; n++) {
-            against_earlier += is_jump(&items[n], &items[i - 1]);
-            against_later += is_jump(&items[n], &items[i]);
-        }
-        if (!items[i - 1].is_odd)
-            items[against_earlier > against_later ? i - 1 : i].is_odd = true;
-    }
+    for (size_t i = 1; i < prices->count; i++)
+        prices->items[i].is_odd = is_jump(&prices->items[i - 1], &prices->items[i]);
 }
 
 // lines: each ends with a zero.

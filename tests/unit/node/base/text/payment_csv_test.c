@@ -206,6 +206,8 @@ UNIT_TEST(old_prices_and_unused_lines_are_noted)
         {"2026-11 90", "The payment of BTC on 2026-12-31 has a price that is 31 days old"},
         {"2026-12-29,null\n2026-12-30,\n2026-12-31,90",
          "a date has no price in line 1 and in 1 more."},
+        {"2026-12-28 612\n2026-12-29 612\n2026-12-30 61234\n2026-12-31 61234",
+         "line 2 (612) and line 3 (61234)"},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct error error;
@@ -298,10 +300,10 @@ UNIT_TEST(zero_and_odd_price_get_a_note_with_their_line_in_each_format)
         write_u8(&out, 0);
         assert_non_null(strstr((const char *)out.data, ",63.00"));
         for (size_t n = 0; n < file.notes_count; n++) {
-            const char *line = strstr(file.notes[n].text, "line ");
-            lines |= line == nullptr ? 0 : 1u << (line[5] - '0');
+            for (const char *at = file.notes[n].text; (at = strstr(at, "line ")) != nullptr; at++)
+                lines |= 1u << (at[5] - '0');
         }
-        assert_int_equal(lines, 1u << 2 | 1u << 4);
+        assert_int_equal(lines, 1u << 1 | 1u << 2 | 1u << 3 | 1u << 4);
         buffer_clear(&out);
         payment_csv_clear(&file);
     }
