@@ -89,10 +89,11 @@ const struct header_node *ledger_find_header(const struct ledger *ledger,
 static bool check_pairs(struct ledger *ledger)
 {
     const struct coin_book *book = &ledger->books[COIN_AUX];
+    const bool is_current = book->has_tip
+                                ? ledger_complete_height(ledger, COIN_AUX) >= book->tip.height
+                                : book->vouching.is_watching;
     // An unread block may pay an address without a pair.
-    return book->unread.count == 0 && book->has_tip &&
-           ledger_complete_height(ledger, COIN_AUX) >= book->tip.height &&
-           pair_book_check_mark(ledger->pairs);
+    return book->unread.count == 0 && is_current && pair_book_check_mark(ledger->pairs);
 }
 
 bool ledger_follow(struct ledger *ledger)

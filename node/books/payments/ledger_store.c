@@ -531,7 +531,9 @@ bool ledger_load(struct ledger *ledger)
         if (!load_solo_times(ledger, book) || !complete_mature_blocks(ledger, book))
             return false;
     }
-    // The releases that saved no pairs did not scan either, so a store without a scan may be
+    // The releases that saved no pairs neither scanned nor vouched, so a store without both may be
     // theirs.
-    return ledger->books[COIN_AUX].scan.height >= 0 || derive_pairs(ledger);
+    return ledger->books[COIN_AUX].scan.height >= 0 ||
+           ledger->books[COIN_OWN].vouching.until_s != 0 ||
+           ledger->books[COIN_AUX].vouching.until_s != 0 || derive_pairs(ledger);
 }

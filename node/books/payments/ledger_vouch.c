@@ -15,9 +15,10 @@
 // saved.
 #include "node/books/payments/ledger_state.h"
 
-// After a break this short, peers still supply the shares that no link has credited.
-#define BREAK_S  600
-#define SAVE_S   60 // between two writes of the watched time
+// After a break this short, peers still supply the shares that no link has credited. After 120 s,
+// the other node of a club of two mines solo, and no share tells of its blocks.
+#define BREAK_S  110
+#define SAVE_S   30 // between two writes of the watched time; a restart adds it to the break
 #define AROUND_S 60 // the gap of one block begins and ends this far from its time
 // A block is overdue at this multiple of the depth of a mature one, or at this age, as its height
 // may be false. No coin needs a day.
@@ -275,6 +276,22 @@ void coin_book_add_unvouched(const struct coin_book *book, const struct gap *unr
         add_overlap(unread, vouching->until_s, INT64_MAX, gaps);
 }
 
+// True if a part of the period is no gap only because the node has watched the pool. A solo block
+// of another node may be missing there, even if the pool has found no block.
+static bool is_only_watched(const struct coin_book *book, int64_t since_s, int64_t end_s)
+{
+    const struct vouching *vouching = &book->vouching;
+    const int64_t from_s = since_s > book->scan.until_s ? since_s : book->scan.until_s;
+    const int64_t to_s = end_s < vouching->until_s ? end_s : vouching->until_s;
+    if (from_s >= to_s || (book->has_tip && book->scan.height >= book->tip.height))
+        return false;
+    for (size_t i = 0; i < vouching->open.count; i++) {
+        if (vouching->open.items[i].since_s <= from_s && to_s <= vouching->open.items[i].until_s)
+            return false;
+    }
+    return true;
+}
+
 bool ledger_has_vouched(const struct ledger *ledger, enum coin coin, int64_t since_s, int64_t end_s)
 {
     if (coin >= COINS_COUNT)
@@ -285,5 +302,5 @@ bool ledger_has_vouched(const struct ledger *ledger, enum coin coin, int64_t sin
         if (block->state == BLOCK_VOUCHED && block->time >= since_s && block->time < end_s)
             return true;
     }
-    return false;
+    return is_only_watched(&ledger->books[coin], since_s, end_s);
 }

@@ -123,14 +123,18 @@ static void explain_source(enum borrow_source source, const char *title, bool is
 {
     if (source == BORROW_EMPTY_BLOCKS)
         error_set(
-            text, "This node mines empty %s blocks. %s, and payments stay unconfirmed.", title,
+            text,
+            "This node mines empty %s blocks. %s, and payments stay unconfirmed until they are "
+            "mature.",
+            title,
             is_resting
                 ? "Their finder gives up the fees"
                 : "Miners earn credit as usual. But the pool gives up the fees of these blocks");
     else
         error_set(text,
                   "This node borrows its %s templates%s the trusted lender chooses the "
-                  "transactions and can spoil or withhold a block, and payments stay unconfirmed.",
+                  "transactions and can spoil or withhold a block, and payments stay unconfirmed "
+                  "until they are mature.",
                   title, is_resting ? ":" : ". Miners earn credit as usual. But");
 }
 

@@ -1,5 +1,7 @@
 // The tax file of a member without a full node, in a club of two with merged mining.
 #include <string.h>
+#include "node/books/payments/payments.h"
+#include "sharechain/store/store.h"
 #include "tests/world/actors/cheat.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/client.h"
@@ -11,6 +13,8 @@
 #define ANSWER_MS  (35 * SECOND) // until the lender has been asked again
 #define BY_HEADERS "block headers"
 #define BY_LENDER  "trusted lender"
+#define NO_SOLO    "Solo blocks"
+#define UNPAIRED   "without their miner"
 
 struct club {
     struct scene scene; // its node has the full nodes
@@ -165,6 +169,49 @@ WORLD_TEST(both_members_list_the_same_mature_payments_after_a_restart_and_a_reor
     shoal_stop(club.scene.node);
     restart(&club, 5 * SECOND);
     assert_string_equal(file_at(&club, club.friend).out, rows);
+    assert_false(has_note(&club, UNPAIRED));
+}
+
+WORLD_TEST(warning_of_lost_pairs_ends_without_a_full_node)
+{
+    struct club club = begin(world);
+    find_block(&club, club.scene.rig);
+    bury(&club, MATURITY);
+    shoal_stop(club.friend);
+    struct store *store =
+        store_lmdb_open(&(struct store_lmdb_options){.path = world_text(world, "%s/chain",
+                                                                        shoal_data(club.friend))},
+                        &(struct error){});
+    assert_non_null(store);
+    payments_mark_unpaired(store, now_s(&club));
+    (void)store_close(store);
+    shoal_start(club.friend);
+    assert_true(has_note(&club, UNPAIRED));
+    await_work(&club);
+    world_advance(world, 2 * ANSWER_MS);
+    assert_false(has_note(&club, UNPAIRED));
+}
+
+WORLD_TEST(watched_time_without_a_block_has_the_note_until_a_full_node_has_read_it)
+{
+    struct club club = begin(world);
+    assert_true(has_note(&club, NO_SOLO) && has_note(&club, BY_HEADERS) &&
+                has_note(&club, BY_LENDER));
+    add_full_nodes(&club);
+    assert_false(has_note(&club, NO_SOLO));
+}
+
+WORLD_TEST(break_in_which_the_other_member_goes_solo_is_a_gap_and_a_restart_is_none)
+{
+    struct club club = begin(world);
+    for (int is_long = 0; is_long < 2; is_long++) {
+        const int64_t away_s = now_s(&club) + 2;
+        restart(&club, is_long ? 2 * MINUTE : 20 * SECOND);
+        await_work(&club);
+        world_advance(world, 2 * MINUTE);
+        for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
+            assert_int_equal(is_in_gap(&club, coin, away_s), is_long);
+    }
 }
 
 WORLD_TEST(reorganisation_below_maturity_takes_the_payments_back)
@@ -222,7 +269,7 @@ WORLD_TEST(silent_lender_leaves_a_gap_in_the_second_coin_until_it_confirms)
     const struct paid paid = find_block(&club, club.scene.rig);
     bury(&club, MATURITY);
     assert_true(has_row(&club, paid.of[COIN_OWN]));
-    assert_false(has_row(&club, paid.of[COIN_AUX]) || has_note(&club, BY_LENDER));
+    assert_false(has_row(&club, paid.of[COIN_AUX]));
     assert_true(is_in_gap(&club, COIN_AUX, paid.of[COIN_AUX].time));
     cheat_answer_aux_ids(club.founder, CHEAT_SAYS_TRUTH);
     world_advance(world, ANSWER_MS);
