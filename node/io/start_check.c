@@ -1,6 +1,10 @@
 #include "node/io/start_check.h"
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+#include "node/base/addresses/ip.h"
 #include "node/config/check.h"
 #include "node/io/certificate.h"
 #include "node/io/pool/value.h"
@@ -71,32 +75,45 @@ static bool check_peer_ports(const struct config *config, struct error *error)
 
 struct listened {
     const char *key, *address;
+    bool is_ipv6_only; // as the listener of this key sets it in net_listen_options
 };
 
-// True if a listener at `wide` leaves no room for one at `other`. Whether [::] includes IPv4
-// depends on the listener, so that case is left to the system.
-static bool covers(const char *wide, const char *other)
+static bool read_host(const char *address, struct ip *ip)
 {
-    if (port_of(wide) == 0 || port_of(wide) != port_of(other))
+    if (strncmp(address, "*:", 2) == 0)
+        return ip_parse("::", ip);
+    return ip_parse_host(address, (size_t)(strrchr(address, ':') - address), ip);
+}
+
+// True if the listener `wide` leaves no room for `other`.
+static bool covers(const struct listened *wide, const struct listened *other)
+{
+    struct ip ip, other_ip;
+    if (port_of(wide->address) == 0 || port_of(wide->address) != port_of(other->address))
         return false;
-    return strcmp(wide, other) == 0 ||
-           (other[0] == '[' ? strncmp(wide, "[::]:", 5) : strncmp(wide, "0.0.0.0:", 8)) == 0;
+    if (!read_host(wide->address, &ip) || !read_host(other->address, &other_ip))
+        return strcmp(wide->address, other->address) == 0;
+    if (!ip_equal(&ip, &(struct ip){.family = ip.family}))
+        return ip_equal(&ip, &other_ip);
+    return ip.family == other_ip.family || (ip.family == IP_V6 && !wide->is_ipv6_only);
 }
 
 static bool check_listeners(const struct config *config, struct error *error)
 {
-    struct listened all[3 * CONFIG_LIST_MAX + 1] = {{"http-listen", config->http_listen}};
+    struct listened all[3 * CONFIG_LIST_MAX + 1] = {{"http-listen", config->http_listen, false}};
     size_t count = 1;
     for (size_t i = 0; i < peer_listen_count(config); i++)
-        all[count++] = (struct listened){"peer-listen", config->peer_listen.items[i]};
+        all[count++] = (struct listened){"peer-listen", config->peer_listen.items[i], true};
     for (size_t i = 0; i < config->stratum_listen.count; i++)
-        all[count++] = (struct listened){"stratum-listen", config->stratum_listen.items[i]};
+        all[count++] = (struct listened){"stratum-listen", config->stratum_listen.items[i],
+                                         config->stratum_listen.count > 1};
     for (size_t i = 0; i < config->stratum_listen_proxied.count; i++)
         all[count++] =
-            (struct listened){"stratum-listen-proxied", config->stratum_listen_proxied.items[i]};
+            (struct listened){"stratum-listen-proxied", config->stratum_listen_proxied.items[i],
+                              config->stratum_listen_proxied.count > 1};
     for (const struct listened *a = all; a < all + count; a++) {
         for (const struct listened *b = a + 1; b < all + count; b++) {
-            if (covers(a->address, b->address) || covers(b->address, a->address))
+            if (covers(a, b) || covers(b, a))
                 return error_set(error,
                                  "%s: %.80s uses the same port as %.80s of %s; choose another port",
                                  a->key, a->address, b->address, b->key);
@@ -116,11 +133,26 @@ static bool check_certificate(const struct config *config, struct error *error)
     return is_right;
 }
 
+static bool check_data(const struct config *config, struct error *error)
+{
+    const size_t size_max =
+        sizeof(((struct sockaddr_un *)nullptr)->sun_path) - sizeof("/control.sock");
+    struct stat status;
+    if (strlen(config->data) > size_max)
+        return error_set(error,
+                         "data: the path is too long for the control socket; choose one of at most "
+                         "%zu characters",
+                         size_max);
+    if (stat(config->data, &status) == 0 ? !S_ISDIR(status.st_mode) : errno == ENOTDIR)
+        return error_set(error, "data: %s is not a directory; choose another path", config->data);
+    return true;
+}
+
 bool start_check(const struct config *config, const struct pool *pool, struct error *error)
 {
     return check_first_node(config, pool, error) && start_check_aux_daemon(config, pool, error) &&
            check_peer_ports(config, error) && check_listeners(config, error) &&
-           check_certificate(config, error);
+           check_certificate(config, error) && check_data(config, error);
 }
 
 bool start_check_refuse_seedless(const struct config *config, const struct pool *pool,

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include "node/base/encoding/hex.h"
@@ -17,7 +18,8 @@
 #include "sharechain/pool/built_in.h"
 #include "sharechain/store/record.h"
 
-#define PATH_SIZE (CONFIG_PATH_SIZE + 64)
+#define PATH_SIZE   (CONFIG_PATH_SIZE + 64)
+#define FOLDERS_MAX 1000 // temporary ones at one time
 
 static int compare_ages(const void *a, const void *b)
 {
@@ -73,14 +75,36 @@ static bool copy_file(int from, const char *path)
     return to >= 0 && close(to) == 0 && is_copied;
 }
 
-static void remove_folder(const char *path)
+static void empty_folder(const char *path)
 {
     DIR *folder = opendir(path);
     for (const struct dirent *entry; folder != nullptr && (entry = readdir(folder)) != nullptr;)
         (void)unlinkat(dirfd(folder), entry->d_name, 0);
     if (folder != nullptr)
         closedir(folder);
-    (void)rmdir(path);
+}
+
+// Takes the first of the folders NAME, NAME.1, NAME.2 and so on that no other process has locked.
+// The names repeat, so that what a crash has left is removed. Returns the lock, or -1 with errno.
+static int claim_folder(const char *data, const char *name, char path[PATH_SIZE])
+{
+    for (unsigned i = 0; i < FOLDERS_MAX; i++) {
+        struct stat locked, named;
+        snprintf(path, PATH_SIZE, "%s/chain/%s%s%.0u", data, name, i == 0 ? "" : ".", i);
+        if (mkdir(path, 0700) != 0 && errno != EEXIST)
+            return -1;
+        int lock = open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+        if (lock < 0)
+            continue;
+        // Its last user may have removed the folder since it was opened.
+        if ((flock(lock, LOCK_EX | LOCK_NB) == 0 || errno != EWOULDBLOCK) &&
+            fstat(lock, &locked) == 0 && stat(path, &named) == 0 && locked.st_ino == named.st_ino) {
+            empty_folder(path);
+            return lock;
+        }
+        close(lock);
+    }
+    return -1;
 }
 
 // A store can only be opened in a folder of its own, so the file is hard-linked into a temporary
@@ -88,16 +112,19 @@ static void remove_folder(const char *path)
 // original. The file is also copied if the file system has no hard links.
 static void open_store(struct pool_kept *kept, const char *data, const char *folder_name)
 {
-    char path[PATH_SIZE], folder[PATH_SIZE], place[PATH_SIZE];
+    char path[PATH_SIZE], folder[PATH_SIZE], place[PATH_SIZE + 16];
     snprintf(path, sizeof(path), "%s/chain/%s", data, kept->name);
-    snprintf(folder, sizeof(folder), "%s/chain/%s", data, folder_name);
-    snprintf(place, sizeof(place), "%s/chain/%s/store.mdb", data, folder_name);
-    remove_folder(folder); // left by a crash
+    int lock = claim_folder(data, folder_name, folder);
+    if (lock < 0) {
+        error_set(&kept->error, "%s", strerror(errno));
+        return;
+    }
+    snprintf(place, sizeof(place), "%s/store.mdb", folder);
     int file = open(path, O_RDONLY | O_CLOEXEC);
     bool is_intact = file >= 0 && store_lmdb_is_intact(file);
     const struct store_lmdb_options options = {.path = folder,
                                                .lock = is_intact ? STORE_READ_ONLY : 0};
-    if (file >= 0 && mkdir(folder, 0700) == 0 &&
+    if (file >= 0 &&
         ((is_intact && linkat(AT_FDCWD, path, AT_FDCWD, place, AT_SYMLINK_FOLLOW) == 0) ||
          copy_file(file, place)))
         kept->store = store_lmdb_open(&options, &kept->error);
@@ -105,7 +132,9 @@ static void open_store(struct pool_kept *kept, const char *data, const char *fol
         error_set(&kept->error, "%s", strerror(errno));
     if (file >= 0)
         close(file);
-    remove_folder(folder);
+    empty_folder(folder);
+    (void)rmdir(folder);
+    close(lock);
 }
 
 static bool note_loss(void *context, struct bytes_view key, struct bytes_view)

@@ -1,5 +1,10 @@
 // `shoal config` refuses what the start refuses, with the same reason.
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
 #include "node/io/pool/file.h"
+#include "node/io/start_check.h"
 #include "tests/world/actors/scene.h"
 #include "tests/world/command.h"
 
@@ -30,6 +35,8 @@ WORLD_TEST(settings_that_stop_the_start_fail_the_check)
         {"peer-listen", "peer-listen = 0.0.0.0:8400\npeer-listen = [::]:8401"},
         {"peer-public", "peer-listen = \"\"\npeer-public = 192.0.2.1"},
         {"http-listen", "http-listen = 127.0.0.1:3333"},
+        {"http-listen", "http-listen = [::]:3333"},
+        {"stratum-listen", "stratum-listen = [0::1]:3333, [::1]:3333"},
         {"peer-listen", "peer-listen = 0.0.0.0:3333"},
         {"http-tls-cert", "http-tls-cert = /nowhere/cert\nhttp-tls-key = /nowhere/key"},
     };
@@ -40,6 +47,29 @@ WORLD_TEST(settings_that_stop_the_start_fail_the_check)
         struct shoal *node = scene_add_node(&scene, world_text(world, "node%zu", i));
         shoal_configure(node, "%s", cases[i].lines);
         assert_both_refuse(node, cases[i].key);
+    }
+}
+
+WORLD_TEST(both_families_may_share_a_port_of_one_setting)
+{
+    struct scene scene = scene_prepare(world);
+    shoal_configure(scene.node, "stratum-listen = [::]:3333, 0.0.0.0:3333");
+    assert_int_equal(check(scene.node).status, 0);
+}
+
+WORLD_TEST(data_directory_that_cannot_hold_the_control_socket_fails_the_check)
+{
+    struct scene scene = scene_prepare(world);
+    const char *data = shoal_data(scene.node), *file = world_text(world, "%s.conf", data);
+    const char *const paths[] = {file, world_text(world, "%s/a", file),
+                                 world_text(world, "%s%095d", data, 0)};
+    for (size_t i = 0; i < sizeof(paths) / sizeof(paths[0]); i++) {
+        static struct config config;
+        struct error error = {};
+        assert_true(config_read(4, (const char *[]){"--config", file, "--data", paths[i]}, &config,
+                                &error));
+        assert_false(start_check(&config, &scene.pool, &error));
+        assert_contains(error.text, "data: ");
     }
 }
 
@@ -76,6 +106,20 @@ WORLD_TEST(change_of_pool_is_checked_against_the_store_and_changes_nothing)
     assert_int_equal(check(node).status, 1); // while the node runs
     shoal_stop(node);
     assert_both_refuse(node, "pool");
+
+    // Another check is under way, and is then killed.
+    const char *folder = world_text(world, "%s/chain/checking", shoal_data(node));
+    const char *linked = world_text(world, "%s/store.mdb", folder);
+    assert_int_equal(mkdir(folder, 0700), 0);
+    assert_int_equal(close(creat(linked, 0600)), 0);
+    int lock = open(folder, O_RDONLY | O_CLOEXEC);
+    assert_int_equal(flock(lock, LOCK_EX), 0);
+    assert_int_equal(check(node).status, 1);
+    assert_int_equal(access(linked, F_OK), 0);
+    close(lock);
+    assert_int_equal(check(node).status, 1);
+    assert_int_equal(access(folder, F_OK), -1);
+
     shoal_configure(node, "leave-pool = %.16s", left);
     assert_int_equal(check(node).status, 0);
     shoal_configure(node, "leave-pool =");
