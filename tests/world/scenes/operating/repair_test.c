@@ -194,7 +194,8 @@ WORLD_TEST(loss_among_the_miners_is_no_gap_but_may_hide_an_address)
     world_advance(world, MINUTE);
     assert_null(strstr(shoal_run(scene->node, "payouts --csv"), FORGOTTEN));
     coin_daemon_prune(scene->daemon, coin_daemon_height(scene->daemon) + 1);
-    restart_damaged(scene->node, WORKER);
+    // Only the miners have a worker's software. Its name is also in the state of the notifications.
+    restart_damaged(scene->node, "shoal miner");
     assert_true(has_alert(scene->node));
     assert_false(has_gap(scene, "\"damaged\""));
     assert_contains(shoal_run(scene->node, "payouts --csv"), FORGOTTEN);

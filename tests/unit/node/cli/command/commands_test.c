@@ -169,7 +169,8 @@ UNIT_TEST(accounts_are_made_and_removed_while_no_node_runs)
     assert_null(strstr(said->out, "argon2"));
     what = (struct run){"drain", ARGV("--data", data)};
     assert_int_equal(run(&what, said), EXIT_UNREACHED);
-    static const char *const names[] = {"accounts.json", "accounts.lock", "audit.log"};
+    static const char *const names[] = {"accounts.json", "accounts.lock", "audit.log",
+                                        "changes.json"};
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
         assert_int_equal(unlink(test_folder_file(&folder, names[i], path)), 0);
     assert_int_equal(rmdir(data), 0); // it has no other file
