@@ -1,6 +1,7 @@
 #include "node/config/setup.h"
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 #include "node/base/memory.h"
 #include "node/config/reader.h"
@@ -20,13 +21,12 @@ void config_setup_remove(struct config *setup, const char *key)
     setup->given[config_row_index(row)] = CONFIG_LAYER_DEFAULT;
 }
 
-bool config_setup_is_empty(const struct config *setup)
+bool config_setup_read_intact(const char *path, struct config *setup)
 {
-    for (size_t i = 0; config_row(i) != nullptr; i++) {
-        if (setup->given[i] == CONFIG_LAYER_SETUP)
-            return false;
-    }
-    return true;
+    struct stat status;
+    struct error ignored;
+    return config_setup_read(path, setup, &ignored) && stat(path, &status) == 0 &&
+           status.st_size > 0;
 }
 
 bool config_setup_set(struct config *setup, const char *key, const char *value, struct error *wrong)

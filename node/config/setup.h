@@ -16,7 +16,9 @@ bool config_setup_read(const char *path, struct config *setup, struct error *err
 bool config_setup_set(struct config *setup, const char *key, const char *value,
                       struct error *wrong);
 void config_setup_remove(struct config *setup, const char *key);
-bool config_setup_is_empty(const struct config *setup);
+// Like config_setup_read, but a missing file counts as damaged. So does one without a byte, which
+// only a crash of the file system leaves.
+bool config_setup_read_intact(const char *path, struct config *setup);
 // Writes the file for the data directory `data`.
 void config_setup_write(const struct config *setup, const char *data, struct buffer *out);
 // config_read with another file in place of CONFIG_SETUP_FILE.

@@ -188,6 +188,8 @@ static bool change_pool(struct data_store *data, const struct data_store_options
         return true; // sharechain_load refuses the start
     if (has_pool && !pool_carried_save(data->store, data->folder, error))
         return false;
+    if (has_marker(data, DATA_STORE_RESTORED_FILE)) // for a return to the restored share-chain
+        record_put(data->store, RECORD_RESTORED, RECORD_NO_KEY, RECORD_NO_KEY);
     (void)store_close(data->store);
     data->store = nullptr;
     data->lost_tables = 0; // the intake reads the damage records of the old store

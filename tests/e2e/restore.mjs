@@ -390,7 +390,7 @@ async function judgeSettings(watched, fresh, saved) {
     await watched.page.goto(`${fresh.url}?again#/settings/backup`);
     await signIn(watched, 'ada', ADMIN_PASSWORD);
     await upload(watched, saved);
-    await watched.waitForText('dialog.question', 'stay as they are. The pool stays');
+    await watched.waitForText('dialog.question', 'stay as they are');
     await watched.judgeLayout('the question before a restore');
     await watched.page.locator('dialog.question [value="no"]').click();
     await watched.waitForText('#restore-form', 'Nothing was changed');

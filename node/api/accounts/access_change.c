@@ -60,6 +60,14 @@ static bool commit_prepared(struct access_change *change)
            api_problem_set(&change->problem, 503, nullptr, "Nothing was changed: %s", error.text);
 }
 
+// The id precedes the change, so that no crash leaves a change without one.
+static bool note_change(const struct access *access, struct access_change *change)
+{
+    struct error error;
+    return !change->is_owners || owner_history_note(access->data, &error) ||
+           api_problem_set(&change->problem, 503, nullptr, "Nothing was changed: %s", error.text);
+}
+
 // First writes the new file and the audit line, which can fail on a full disk, then renames the
 // file, which cannot.
 static bool save_files(const struct access *access, struct access_change *change,
@@ -69,7 +77,7 @@ static bool save_files(const struct access *access, struct access_change *change
     bool has_book = change->book != nullptr;
     if (has_book && !access_book_prepare(access->path, change->book, problem))
         return false;
-    bool is_written = write_line(access, change, "done", problem);
+    bool is_written = note_change(access, change) && write_line(access, change, "done", problem);
     bool is_awaited = is_written && (call == nullptr || net_call_commit(call));
     if (!is_awaited && has_book)
         private_file_abandon(access->path);
@@ -87,15 +95,11 @@ static bool save_files(const struct access *access, struct access_change *change
                      "failed: accounts.json could not be replaced; nothing was changed");
 }
 
-// The id comes first, so that no crash leaves a change without one. The hash can follow, because
-// the next start compares it, too.
+// The hash of the settings can follow the change, because the next start compares it, too.
 bool access_change_save(const struct access *access, struct access_change *change,
                         struct net_call *call)
 {
     struct error error;
-    if (change->is_owners && !owner_history_note(access->data, &error))
-        return api_problem_set(&change->problem, 503, nullptr, "Nothing was changed: %s",
-                               error.text);
     if (!save_files(access, change, call))
         return false;
     if (!hash_is_zero(&change->settings))

@@ -13,6 +13,7 @@
 #include "node/coin/pow/sha256.h"
 #include "node/config/setup.h"
 #include "node/io/private_file.h"
+#include "node/mining/miners/tls.h"
 #include "node/mining/miners/v2_keys.h"
 
 #define FILE_SIZE_MAX ((size_t)32 * OWNER_HISTORY_MAX)
@@ -44,7 +45,9 @@ static bool decode(struct json_value root, struct owner_history *history)
     }
     return json_to_hex(json_get(root, "settings"), &history->settings, sizeof(history->settings)) &&
            json_to_hex(json_get(root, "files"), &history->files, sizeof(history->files)) &&
-           json_to_bool(json_get(root, "has_saved_settings"), &history->has_saved_settings);
+           json_to_bool(json_get(root, "has_saved_settings"), &history->has_saved_settings) &&
+           json_to_bool(json_get(root, "is_copy"), &history->is_copy) &&
+           json_to_bool(json_get(root, "lacks_accounts"), &history->lacks_accounts);
 }
 
 void owner_history_read(const char *folder, struct owner_history *history)
@@ -70,6 +73,8 @@ void owner_history_encode(const struct owner_history *history, struct buffer *ou
     json_write_hex(&writer, "settings", &history->settings, sizeof(history->settings));
     json_write_hex(&writer, "files", &history->files, sizeof(history->files));
     json_write_bool(&writer, "has_saved_settings", history->has_saved_settings);
+    json_write_bool(&writer, "is_copy", history->is_copy);
+    json_write_bool(&writer, "lacks_accounts", history->lacks_accounts);
     json_end_object(&writer);
     write_text(out, "\n");
 }
@@ -124,8 +129,7 @@ struct hash256 owner_history_hash(const struct config *config, const struct pool
     struct buffer text = buffer_init(LIMIT_CONFIG_FILE_SIZE);
     config_setup_remove(copy, "first-node");
     config_write_setup(copy, &text);
-    if (pool != nullptr)
-        write_bytes(&text, pool->id.bytes, sizeof(pool->id.bytes));
+    write_bytes(&text, pool->id.bytes, sizeof(pool->id.bytes));
     const struct hash256 hash = sha256_tagged("shoal/settings", text.data, text.size);
     secret_clear(&text);
     memory_free_secret(copy, sizeof(*copy));
@@ -142,21 +146,19 @@ static struct saved_files read_saved(const char *data)
     static const char *const keys[] = {AUTHORITY_FILE_NAME, V2_SERVER_KEY_FILE_NAME,
                                        V2_CERTIFICATE_FILE_NAME};
     char path[CONFIG_PATH_SIZE];
-    struct error ignored;
     struct config *setup = memory_new(1, sizeof(*setup));
     snprintf(path, sizeof(path), "%.*s/" CONFIG_SETUP_FILE, CONFIG_TEXT_SIZE, data);
-    struct saved_files saved = {.has_settings = config_setup_read(path, setup, &ignored) &&
-                                                !config_setup_is_empty(setup)};
-    const struct hash256 settings = owner_history_hash(setup, nullptr);
+    struct saved_files saved = {.has_settings = config_setup_read_intact(path, setup)};
     // All space is reserved at once, because a growing buffer would leave copies of the keys.
-    struct buffer text = buffer_init(4 * FILE_SIZE_MAX);
-    (void)buffer_reserve(&text, 4 * FILE_SIZE_MAX);
-    write_bytes(&text, settings.bytes, sizeof(settings.bytes));
-    write_text(&text, setup->pool);
+    struct buffer text = buffer_init(6 * FILE_SIZE_MAX);
+    (void)buffer_reserve(&text, 6 * FILE_SIZE_MAX);
+    config_setup_remove(setup, "first-node");
+    config_setup_write(setup, data, &text);
     for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
         (void)append_file(data, keys[i], &text);
+    saved.has_keys = append_file(data, MINERS_TLS_FILE_NAME, &text) &&
+                     v2_keys_find_authority(data, &(struct curve_x){}) && v2_keys_are_usable(data);
     saved.hash = sha256_tagged("shoal/saved-files", text.data, text.size);
-    saved.has_keys = v2_keys_find_authority(data, &(struct curve_x){}) && v2_keys_are_usable(data);
     secret_clear(&text);
     memory_free_secret(setup, sizeof(*setup));
     return saved;
@@ -209,6 +211,14 @@ bool owner_history_follow(const char *data, const struct hash256 *settings, stru
         owner_history_add(&history);
     history.settings = *settings;
     history.files = saved.hash;
-    history.has_saved_settings = saved.has_settings;
+    history.has_saved_settings |= saved.has_settings;
+    return save(data, &history, error);
+}
+
+bool owner_history_accept(const char *data, struct error *error)
+{
+    struct owner_history history;
+    owner_history_read(data, &history);
+    history.files = read_saved(data).hash;
     return save(data, &history, error);
 }

@@ -21,10 +21,13 @@
 struct owner_history {
     uint64_t ids[OWNER_HISTORY_MAX]; // oldest first
     size_t count;                    // 0: the file is missing or damaged
-    // Both are zero from a restore until the next start, because the machine may differ.
-    struct hash256 settings; // from owner_history_hash, of the running node
-    struct hash256 files;    // of the saved settings and the Stratum V2 keys
-    bool has_saved_settings; // if so, their absence is a loss
+    // From owner_history_hash, of the running node. It is zero from a restore until the next start,
+    // because the machine may differ.
+    struct hash256 settings;
+    struct hash256 files;    // of the saved settings and the keys for miners; zero if unknown
+    bool has_saved_settings; // it has had them once, so their absence is a loss
+    bool is_copy;            // a restore has brought the node to this data directory
+    bool lacks_accounts;     // a restore by a token has taken the ids, but not the accounts
 };
 
 void owner_history_read(const char *folder, struct owner_history *history);
@@ -41,12 +44,14 @@ bool owner_history_is_related(const struct owner_history *a, const struct owner_
 // written. A lost or damaged file is no change.
 bool owner_history_is_outdated(const struct owner_history *history, const char *data);
 
-// A hash of all settings, from whichever source. `pool` may be nullptr.
+// A hash of all settings, from whichever source.
 struct hash256 owner_history_hash(const struct config *config, const struct pool *pool);
 // Adds an id to the file of this data directory.
 bool owner_history_note(const char *data, struct error *error);
 // Adds one only if settings or keys have changed, or if there is no history yet. `settings` is from
 // owner_history_hash; nullptr if no node runs.
 bool owner_history_follow(const char *data, const struct hash256 *settings, struct error *error);
+// Notes the files as they are, without an id. Call it after shoal itself has rewritten them.
+bool owner_history_accept(const char *data, struct error *error);
 
 #endif

@@ -75,7 +75,8 @@ bool backup_is_file_name(const char *name)
 bool backup_is_left_out(const char *name)
 {
     return strcmp(name, START_FAILURE_FILE) == 0 || strcmp(name, CONFIG_SETUP_BEFORE) == 0 ||
-           strcmp(name, CONFIG_PROXY_COPY) == 0 || strcmp(name, DATA_STORE_RESTORED_FILE) == 0 ||
+           strcmp(name, BACKUP_DAMAGED_SETUP) == 0 || strcmp(name, CONFIG_PROXY_COPY) == 0 ||
+           strcmp(name, DATA_STORE_RESTORED_FILE) == 0 ||
            strcmp(name, DATA_STORE_UNSAVED_FILE) == 0 ||
            strcmp(name, DATA_STORE_CHANGING_FILE) == 0 ||
            strcmp(name, IDENTITY_PROXY_FILE_NAME) == 0 || strcmp(name, ACCESS_USES_FILE) == 0;

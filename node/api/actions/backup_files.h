@@ -9,16 +9,18 @@
 #include "sharechain/pool/pool.h"
 #include "sharechain/store/store.h"
 
-#define BACKUP_DOCUMENT  "backup.json"
-#define BACKUP_POOL      "pool" // the pool file
-#define BACKUP_CHAIN     "chain"
-#define BACKUP_STORE     BACKUP_CHAIN "/store.mdb"
-#define BACKUP_ACCOUNTS  "accounts.json"
-#define BACKUP_LOCKOUTS  "lockouts"
-#define BACKUP_AUDIT     "audit.log"
-#define BACKUP_AUDIT_OLD "audit.log.1"
+#define BACKUP_DOCUMENT      "backup.json"
+#define BACKUP_POOL          "pool" // the pool file
+#define BACKUP_CHAIN         "chain"
+#define BACKUP_STORE         BACKUP_CHAIN "/store.mdb"
+#define BACKUP_ACCOUNTS      "accounts.json"
+#define BACKUP_LOCKOUTS      "lockouts"
+#define BACKUP_AUDIT         "audit.log"
+#define BACKUP_AUDIT_OLD     "audit.log.1"
+#define BACKUP_DAMAGED_SETUP "setup.conf.damaged" // what a restore has replaced as damaged
 // Only during a restore (replacement.h): its journal, and the suffixes of new and old files.
 #define BACKUP_JOURNAL  "restore.journal"
+#define BACKUP_WORK     BACKUP_CHAIN "/restore.work" // a folder; the stores may have their own disk
 #define BACKUP_STAGED   ".shoal-new"
 #define BACKUP_REPLACED ".shoal-old"
 

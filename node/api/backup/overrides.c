@@ -3,6 +3,7 @@
 #include <string.h>
 #include <strings.h>
 #include <unistd.h>
+#include "node/api/accounts/owner_history.h"
 #include "node/api/backup/folder.h"
 #include "node/api/settings/settings.h"
 #include "node/config/table.h"
@@ -97,11 +98,13 @@ void backup_overrides_remove(const struct config *config, struct log *log)
     backup_path(config->data, CONFIG_SETUP_FILE, path);
     if (!is_due(path))
         return;
+    (void)owner_history_follow(config->data, nullptr, &error); // an edit since the restore
     if (!settings_rewrite(config->data, remove_overridden, &keys, nullptr, &error)) {
         log_event(log, LOG_WARN, "config", "overridden settings of the backup not removed",
                   LOG_TEXT("reason", error.text));
         return;
     }
+    (void)owner_history_accept(config->data, &error); // or the owner is asked once too often
     if (error_is_set(&keys.removed))
         log_event(log, LOG_INFO, "config", "overridden settings of the backup removed",
                   LOG_TEXT("keys", keys.removed.text), LOG_TEXT("file", path));

@@ -32,7 +32,7 @@ enum backup_age {
 enum backup_take {
     TAKE_NEWER,
     TAKE_ALL,  // the backup counts
-    TAKE_KEEP, // the node counts, if the two are related
+    TAKE_KEEP, // the node counts
 };
 
 struct backup_plan {
@@ -54,6 +54,9 @@ struct backup_plan {
 void backup_plan_make(struct backup_plan *plan, const char *from,
                       const struct backup_document *document, const struct config *own,
                       const struct pool *present);
+// False with the reason if the restore could take something away that only seems lost.
+bool backup_plan_check(const struct backup_plan *plan, const struct config *own,
+                       struct error *error);
 // False if the owner has changed something in this data directory since backup_plan_make.
 bool backup_plan_is_current(const struct backup_plan *plan, const char *data);
 // True if the data directory has a store, keys or accounts.

@@ -73,23 +73,29 @@ static bool is_site(const char *folder)
 }
 
 void backup_plan_describe(const struct backup_plan *plan, const char *from, const struct pool *pool,
-                          const char *data, struct error *note)
+                          const struct config *own, struct error *note)
 {
+    const char *data = own->data;
     char path[BACKUP_PATH_SIZE], name[BACKUP_NAME_SIZE];
     struct stat store;
     if (plan->age != AGE_NO_NODE) {
         error_append(note, " %s, so settings, accounts, keys, bans, receivers and audit log %s.",
                      reason_of(plan),
-                     backup_plan_node_counts(plan) ? "stay as they are" : "come from the backup");
+                     backup_plan_node_counts(plan) ? "stay as they are, unless they are lost"
+                                                   : "come from the backup");
         describe_exceptions(plan, from, note);
     }
+    if (backup_plan_node_counts(plan) && !backup_plan_keeps(plan, PART_SETTINGS) &&
+        backup_has(data, CONFIG_SETUP_FILE))
+        error_append(note, " The damaged settings are kept as " BACKUP_DAMAGED_SETUP ".");
     describe_pool(plan, pool, note);
     if (!plan->has_other_pool && stat(backup_path(data, BACKUP_STORE, path), &store) == 0)
         error_append(note,
                      " The backup replaces share-chain and payments. The old store is kept as "
                      "%.200s/%s (%" PRIu64 " MB).",
                      data, replacement_kept_name(data, name), ((uint64_t)store.st_size >> 20) + 1);
-    if (!backup_plan_stays_away(plan) && !pool_is_built_in(pool) && !is_site(from))
+    bool stays_site = backup_plan_keeps(plan, PART_SETTINGS) ? config_is_site(own) : is_site(from);
+    if (!backup_plan_stays_away(plan) && !pool_is_built_in(pool) && !stays_site)
         error_append(note,
                      " The node mines for the pool again once it has met another member. If there "
                      "is no other, turn on \"First node\" in Settings (\"shoal first-node on\").");

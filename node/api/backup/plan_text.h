@@ -8,9 +8,9 @@
     "the node and the backup have each changed since they parted, so choose whose settings, "      \
     "accounts, keys, bans and receivers count"
 
-// Call it before the restore to `data`. Appends sentences, each after a space. `pool` is that of
+// Call it before the restore over `own`. Appends sentences, each after a space. `pool` is that of
 // the backup in `from`.
 void backup_plan_describe(const struct backup_plan *plan, const char *from, const struct pool *pool,
-                          const char *data, struct error *note);
+                          const struct config *own, struct error *note);
 
 #endif

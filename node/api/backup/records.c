@@ -151,10 +151,19 @@ static bool is_begun_anew(struct store *store, struct store *other)
            (key.size != known.size || memcmp(key.data, known.data, key.size) != 0);
 }
 
-// An empty list counts, unless the store may have lost it.
+static bool note_damage(void *has_lost, struct bytes_view key, struct bytes_view)
+{
+    *(bool *)has_lost |= key.size == 1 && (key.data[0] & 1u << STORE_META) != 0;
+    return true;
+}
+
+// An empty list counts, unless the store may have lost it. The owner's records are in STORE_META.
 static bool may_have_lost(struct store *store, struct store *other)
 {
-    return record_any(store, RECORD_DAMAGE, RECORD_NO_KEY) == FOUND_YES ||
+    bool has_lost = false;
+    const struct record_walk walk = {
+        .kind = RECORD_DAMAGE, .visitor = note_damage, .context = &has_lost};
+    return record_each(store, &walk) == FOUND_LATER || has_lost ||
            repair_last_loss_s(store) > repair_last_loss_s(other) || is_begun_anew(store, other);
 }
 
@@ -164,7 +173,7 @@ static bool keep_owners(const struct backup_plan *plan, const struct node_stores
     bool is_of_node = backup_plan_node_counts(plan);
     if (node->present == nullptr || (!is_of_node && plan->take != TAKE_NEWER))
         return true;
-    bool has_lost = is_of_node ? node->has_lost || may_have_lost(node->present, restored)
+    bool has_lost = is_of_node ? may_have_lost(node->present, restored)
                                : may_have_lost(restored, node->present);
     // The receivers of the lost store know only its key.
     bool has_lost_receivers =

@@ -17,7 +17,6 @@ enum record_side backup_record_side(enum record_kind kind);
 struct node_stores {
     struct store *present;
     struct store *twin; // of the backup's pool; the same as `present` if the node is in that pool
-    bool has_lost;      // damage has just destroyed records of either
     bool is_unstarted;  // no node has run since the last restore
 };
 

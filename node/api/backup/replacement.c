@@ -115,7 +115,8 @@ const char *replacement_kept_name(const char *data, char out[BACKUP_NAME_SIZE])
 // The old files are needed until the removal of the journal is on disk.
 static bool delete_leftovers(const char *data, struct error *error)
 {
-    char kept[BACKUP_NAME_SIZE];
+    char kept[BACKUP_NAME_SIZE], work[BACKUP_PATH_SIZE];
+    backup_remove_folder(backup_path(data, BACKUP_WORK, work));
     if (!backup_sync(data, ".", error) ||
         !move(data, "", BACKUP_STORE BACKUP_REPLACED, replacement_kept_name(data, kept), error))
         return false;
@@ -323,6 +324,6 @@ enum replacement_recovery replacement_recover(const char *data, struct error *er
 void replacement_tidy(const char *data)
 {
     struct error ignored;
-    if (count_leftovers(data, false) > 0)
+    if (count_leftovers(data, false) > 0 || backup_has(data, BACKUP_WORK))
         replacement_close(replacement_open(data, &ignored));
 }

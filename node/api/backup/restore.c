@@ -7,6 +7,7 @@
 #include "node/api/backup/overrides.h"
 #include "node/api/backup/settings.h"
 #include "node/api/backup/stores.h"
+#include "node/base/secret.h"
 #include "node/config/setup.h"
 #include "node/io/data_store.h"
 #include "node/io/file_system.h"
@@ -108,17 +109,58 @@ static bool stage_marks(const struct restoration *restore, struct error *error)
     return is_staged;
 }
 
-// The settings of the pool that the node leaves come first, because the backup may have older ones.
+// They may have the only copy of a secret, on a line beside the damaged one.
+static bool stage_damaged_settings(const struct restoration *restore, struct error *error)
+{
+    struct buffer text;
+    struct error ignored;
+    const struct backup_plan *plan = restore->plan;
+    bool is_due =
+        backup_read(replacement_folder(restore->replacement), CONFIG_SETUP_FILE, &text, &ignored) &&
+        backup_plan_node_counts(plan) && !backup_plan_keeps(plan, PART_SETTINGS);
+    bool is_staged =
+        !is_due || replacement_write(restore->replacement, BACKUP_DAMAGED_SETUP, &text, error);
+    secret_clear(&text);
+    return is_staged;
+}
+
+// The node's settings of the pool that it leaves win over those in the backup, unless that is
+// newer.
+static bool stage_left(const struct restoration *restore, struct error *error)
+{
+    char name[BACKUP_NAME_SIZE];
+    const struct backup_plan *plan = restore->plan;
+    backup_settings_name_earlier(&plan->pool.id, name);
+    return !backup_plan_changes_pool(plan) ||
+           (plan->age == AGE_BACKUP_NEWER &&
+            backup_files_find(&restore->document->files, name) != nullptr) ||
+           backup_settings_stage_left(restore->replacement, &plan->pool.id, error);
+}
+
+// A failure hides only an edit of the files before the next start.
+static void accept_files(const struct restoration *restore)
+{
+    struct error ignored;
+    const char *data = replacement_folder(restore->replacement);
+    backup_use_rights_of(data);
+    if (!backup_plan_node_counts(restore->plan))
+        (void)owner_history_accept(data, &ignored);
+    backup_use_own_rights();
+}
+
 bool backup_restore(const struct restoration *restore, struct error *error)
 {
     const struct backup_plan *plan = restore->plan;
     struct replacement *replacement = restore->replacement;
-    return file_system_check(replacement_folder(replacement), error) &&
-           (!backup_plan_changes_pool(plan) ||
-            backup_settings_stage_left(replacement, &plan->pool.id, error)) &&
-           stage_files(restore, error) && stage_settings(restore, error) &&
-           backup_stores_stage(restore->from, restore->document, plan, replacement, error) &&
-           stage_marks(restore, error) && replacement_commit(replacement, error);
+    bool is_restored =
+        file_system_check(replacement_folder(replacement), error) && stage_left(restore, error) &&
+        stage_damaged_settings(restore, error) && stage_files(restore, error) &&
+        stage_settings(restore, error) &&
+        backup_stores_stage(restore->from, restore->document, plan, replacement, error) &&
+        stage_marks(restore, error) && replacement_commit(replacement, error);
+    if (is_restored)
+        accept_files(restore);
+    return is_restored;
 }
 
 void backup_restore_audit(const char *data, const struct api_identity *who, const char *result)

@@ -47,23 +47,26 @@ static void mark_set(struct config *setup, const char *key)
     setup->given[config_row_index(config_row_find(key))] = CONFIG_LAYER_SETUP;
 }
 
+bool backup_settings_check_pool(const struct config *own, const struct pool *pool,
+                                const char *remedy, struct error *error)
+{
+    struct pool fixed;
+    return config_layer_of(own, "pool") <= CONFIG_LAYER_SETUP ||
+           (pool_value_read(own->pool, &fixed, error) &&
+            (hash_equal(&fixed.id, &pool->id) ||
+             error_set(error,
+                       "the backup belongs to the pool %s, but the configuration of this machine "
+                       "sets another pool, %s; %s",
+                       pool->name, fixed.name, remedy)));
+}
+
 static bool check_pool(const struct fitting *fitting, const struct pool *pool, struct error *error)
 {
-    struct pool own;
-    if (!pool_anchor_check(pool, error))
-        return false;
-    if (!is_locked(fitting, "pool"))
-        return true;
-    if (!pool_value_read(fitting->machine->config.pool, &own, error))
-        return false;
-    return hash_equal(&own.id, &pool->id) ||
-           error_set(error,
-                     "the backup belongs to the pool %s, but the configuration of this machine "
-                     "sets another pool, %s; %s",
-                     pool->name, own.name,
-                     fitting->machine->has_node
-                         ? "stop the node, remove the pool there, and restore in a terminal"
-                         : "remove the pool there first");
+    const char *remedy = fitting->machine->has_node
+                             ? "stop the node, remove the pool there, and restore in a terminal"
+                             : "remove the pool there first";
+    return pool_anchor_check(pool, error) &&
+           backup_settings_check_pool(&fitting->machine->config, pool, remedy, error);
 }
 
 static bool has_name(const struct config_list *names, const char *name)
@@ -122,7 +125,7 @@ static bool read_setup(const char *data, const char *name, struct config *setup,
     return is_read;
 }
 
-static void name_earlier(const struct hash256 *pool, char out[BACKUP_NAME_SIZE])
+void backup_settings_name_earlier(const struct hash256 *pool, char out[BACKUP_NAME_SIZE])
 {
     char id[POOL_EARLIER_ID_SIZE];
     pool_earlier_id(pool, id);
@@ -137,7 +140,7 @@ static void keep_secret(struct config *setup, const struct config *own,
     char name[BACKUP_NAME_SIZE];
     struct error ignored;
     struct config *earlier = memory_new(1, sizeof(*earlier));
-    name_earlier(pool, name);
+    backup_settings_name_earlier(pool, name);
     (void)read_setup(own->data, name, earlier, &ignored);
     const struct config *source = plan->has_other_pool ? earlier : own;
     if (backup_plan_node_counts(plan) && source->secret[0] != '\0')
@@ -429,7 +432,7 @@ bool backup_settings_stage_left(struct replacement *replacement, const struct ha
     memory_free_secret(setup, sizeof(*setup));
     if (!is_read)
         return true;
-    name_earlier(pool, name);
+    backup_settings_name_earlier(pool, name);
     pool_value_write(&left, value);
     return stage_edited(replacement, name, "pool", value, error);
 }

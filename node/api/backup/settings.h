@@ -23,10 +23,15 @@ bool backup_settings_fit(const char *folder, const struct pool *pool,
                          const struct backup_machine *machine, struct error *note,
                          struct error *error);
 
+// False if the file, a variable or a flag of this machine sets another pool.
+bool backup_settings_check_pool(const struct config *own, const struct pool *pool,
+                                const char *remedy, struct error *error);
 // `shoal restore` calls this before it commits the restore to `data`. Puts the proxy that the owner
 // had chosen in a browser, and a newer secret of this pool, into the staged CONFIG_SETUP_FILE.
 bool backup_settings_keep(const struct config *own, const struct backup_plan *plan,
                           const struct hash256 *pool, const char *data, struct error *error);
+// The file with the settings of an earlier pool (io/pool/earlier.h).
+void backup_settings_name_earlier(const struct hash256 *pool, char out[BACKUP_NAME_SIZE]);
 // Adds the node's own settings with this proxy.
 bool backup_settings_stage_proxy(struct replacement *replacement, const char *proxy,
                                  struct error *error);

@@ -5,11 +5,10 @@
 #include "node/api/backup/parts.h"
 #include "node/api/backup/records.h"
 #include "node/io/data_store.h"
+#include "node/io/pool/carried.h"
 #include "node/io/pool/kept.h"
 
-// It is beside the stores, because they may have a disk of their own.
-#define WORK_FOLDER BACKUP_CHAIN "/restore.work"
-#define WAIT_MS     60000
+#define WAIT_MS 60000
 
 struct staging {
     const char *from, *data;
@@ -57,7 +56,6 @@ static bool keep_records(const struct staging *staging, struct store *restored)
         pool_kept_open(&earlier, staging->data, &plan->pool);
     const struct node_stores node = {.present = present.store,
                                      .twin = plan->has_other_pool ? earlier.store : present.store,
-                                     .has_lost = present.has_lost || earlier.has_lost,
                                      .is_unstarted =
                                          backup_has(staging->data, DATA_STORE_RESTORED_FILE)};
     bool is_kept = backup_records_keep(plan, &node, restored);
@@ -74,6 +72,10 @@ static bool edit_store(const struct staging *staging)
     struct store *store =
         store_lmdb_open(&(struct store_lmdb_options){.path = chain}, staging->error);
     bool is_edited = store != nullptr && keep_records(staging, store);
+    // The present pool has lost its store, so its next one gets the receivers of the backup.
+    if (is_edited && backup_plan_stays_away(staging->plan) &&
+        !backup_has(staging->data, BACKUP_STORE))
+        is_edited = pool_carried_save(store, staging->data, staging->error);
     // The marker file is only for the store in use. A return to this pool must know it, too.
     if (is_edited && backup_plan_stays_away(staging->plan))
         record_put(store, RECORD_RESTORED, RECORD_NO_KEY, RECORD_NO_KEY);
@@ -135,9 +137,8 @@ bool backup_stores_stage(const char *from, const struct backup_document *documen
     const char *data = replacement_folder(replacement);
     struct staging staging = {
         .from = from, .data = data, .document = document, .plan = plan, .error = error};
-    backup_path(data, WORK_FOLDER, staging.work);
-    backup_remove_folder(staging.work); // left by an interrupted restore
-    bool is_staged = make_folder(data, WORK_FOLDER, error) && copy_store(&staging) &&
+    backup_path(data, BACKUP_WORK, staging.work);
+    bool is_staged = make_folder(data, BACKUP_WORK, error) && copy_store(&staging) &&
                      (!backup_plan_is_related(plan) || edit_store(&staging)) &&
                      place_store(&staging, replacement);
     backup_remove_folder(staging.work);

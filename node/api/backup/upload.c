@@ -178,7 +178,7 @@ static bool prepare(struct backup_upload *upload, const struct backup_document *
     const char *folder = upload->folder;
     const struct backup_machine *machine = &upload->machine;
     struct error sentences = {.text = ""};
-    backup_plan_describe(&machine->plan, folder, pool, machine->config.data, &sentences);
+    backup_plan_describe(&machine->plan, folder, pool, &machine->config, &sentences);
     error_set(note, "%s", sentences.text + strlen(" "));
     if (document->files.lost[0] != '\0')
         error_append(note, " The backup lacks damaged records (%s).", document->files.lost);
@@ -202,8 +202,9 @@ bool backup_upload_check(struct backup_upload *upload, struct error *note, struc
                    backup_check_usable(folder, &document, &pool, error);
     if (is_good)
         make_plan(upload, &document);
-    is_good = is_good && (backup_plan_is_undecided(&upload->machine.plan) ||
-                          prepare(upload, &document, &pool, note, error));
+    is_good = is_good && backup_plan_check(&upload->machine.plan, &upload->machine.config, error) &&
+              (backup_plan_is_undecided(&upload->machine.plan) ||
+               prepare(upload, &document, &pool, note, error));
     backup_files_clear(&document.files);
     return is_good;
 }
@@ -258,6 +259,7 @@ static bool decode_client(struct json_value root, struct upload_client *client)
                    json_to_u64(json_get(root, "kept"), &kept) &&
                    json_to_bool(json_get(root, "has_other_pool"), &plan->has_other_pool) &&
                    json_to_hex(json_get(root, "pool"), &plan->pool.id, sizeof(plan->pool.id));
+    plan->is_by_token = who->token[0] != '\0';
     plan->take = (enum backup_take)take;
     plan->age = (enum backup_age)age;
     plan->kept = (unsigned)kept;

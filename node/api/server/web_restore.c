@@ -69,7 +69,7 @@ static const struct api_parameter parameters[] = {
     [TAKE] = {"take", API_WORD, .words = "data all keep",
               .meaning = "In the first request: whose settings, accounts, keys, bans and receivers "
                          "count. `data`: those of the newer side. `all`: those of the backup. "
-                         "`keep`: those of this node, unless the backup is of another one. A token "
+                         "`keep`: those of this node, which must be related to it. A token "
                          "gets 403 for `all`, and keeps accounts and audit log with any backup."},
     [CONFIRM] = {"confirm", API_WORD, .words = "0 1",
                  .meaning = "In the first request, 1 makes the node wait in the state `ready`. A "

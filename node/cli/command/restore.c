@@ -182,10 +182,16 @@ static bool make_plan(struct restore *restore)
     if (hash_is_zero(&present.id) && !pool_value_read(restore->config->pool, &present, &ignored))
         present = (struct pool){.chain = nullptr};
     backup_plan_make(&restore->plan, restore->from, &restore->document, restore->config, &present);
+    if (!backup_plan_check(&restore->plan, restore->config, &restore->error))
+        return false;
+    if (backup_plan_changes_pool(&restore->plan) && !backup_plan_is_undecided(&restore->plan) &&
+        !backup_settings_check_pool(restore->config, &restore->pool, "remove the pool there first",
+                                    &restore->error))
+        return false;
     if (backup_plan_is_undecided(&restore->plan))
         return error_set(&restore->error, BACKUP_UNDECIDED_TEXT
                          ": add --keep for the node's, or --all for the backup's");
-    backup_plan_describe(&restore->plan, restore->from, &restore->pool, restore->data,
+    backup_plan_describe(&restore->plan, restore->from, &restore->pool, restore->config,
                          &restore->note);
     return true;
 }

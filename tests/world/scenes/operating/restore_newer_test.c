@@ -1,6 +1,7 @@
 // A restore takes away nothing that the owner has done since the backup.
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/scene.h"
@@ -130,6 +131,13 @@ WORLD_TEST(setting_that_was_deleted_from_the_file_does_not_return)
 
 enum change { BY_TOKEN, BY_BAN, BY_RECEIVER, BY_SETTINGS, BY_RELOAD, BY_RESTART, BY_HAND, CHANGES };
 
+static void edit_by_hand(struct shoal *node)
+{
+    const char *line = world_text(shoal_world(node), "sed -i '2a coin-price = 7' '%s/setup.conf'",
+                                  shoal_data(node));
+    assert_int_equal(system(line), 0); // NOLINT(cert-env33-c): as an owner does it
+}
+
 static void make_change(struct shoal *node, enum change change, struct client *admin)
 {
     if (change == BY_TOKEN)
@@ -148,10 +156,7 @@ static void make_change(struct shoal *node, enum change change, struct client *a
     if (change == BY_RESTART)
         shoal_start(node);
     if (change == BY_HAND)
-        assert_int_equal(
-            system(world_text(shoal_world(node), "sed -i '1i coin-price = 7' '%s/setup.conf'",
-                              shoal_data(node))),
-            0);
+        edit_by_hand(node);
 }
 
 WORLD_TEST(last_backup_of_a_move_wins_over_the_trial_after_each_kind_of_change)
@@ -219,6 +224,52 @@ WORLD_TEST(backup_without_a_history_is_the_older_side)
     assert_int_equal(unlink(world_text(world, "%s/identity.key", shoal_data(scene.node))), 0);
     shoal_start(scene.node);
     assert_string_equal(restore(scene.node, saved, ""), "node");
+
+    struct shoal *moved = add_machine(&scene, saved); // it has not made that backup
+    assert_int_equal(shoal_try(moved, "restore %s --replace", saved).status, 1);
+}
+
+WORLD_TEST(edit_between_a_restore_and_its_first_start_is_a_change)
+{
+    for (int starts = 0; starts < 2; starts++) {
+        world = world_begin_again(world);
+        struct scene scene = begin(world);
+        struct shoal *moved = add_machine(&scene, back_up(scene.node, "first"));
+        add_receiver(scene.node, "hook");
+        edit_by_hand(moved);
+        if (starts) {
+            shoal_start(moved);
+            shoal_stop(moved);
+        }
+        assert_int_equal(
+            shoal_try(moved, "restore %s --replace", back_up(scene.node, "last")).status, 1);
+    }
+}
+
+WORLD_TEST(lost_settings_return_although_the_node_has_run_without_them)
+{
+    struct scene scene = scene_begin(world);
+    act(scene.node, "settings/seeds", "{'private':'1'}");
+    const char *saved = back_up(scene.node, "saved");
+    shoal_stop(scene.node);
+    assert_int_equal(unlink(world_text(world, "%s/setup.conf", shoal_data(scene.node))), 0);
+    shoal_start(scene.node);
+    restore(scene.node, saved, "");
+    shoal_start(scene.node);
+    assert_true(truth_at(shoal_ask(scene.node, "dht"), "is_private"));
+}
+
+WORLD_TEST(restore_that_would_replace_what_is_not_lost_is_refused)
+{
+    struct scene scene = begin(world);
+    struct shoal *other = scene_add_node(&scene, "other");
+    const char *saved = back_up(scene.node, "saved");
+    shoal_start(other);
+    shoal_stop(other);
+    assert_int_equal(shoal_try(other, "restore %s --replace --keep", saved).status, 1);
+    shoal_stop(scene.node);
+    assert_int_equal(chmod(world_text(world, "%s/authority.key", shoal_data(scene.node)), 0644), 0);
+    assert_contains(shoal_try(scene.node, "restore %s --replace", saved).error, "authority.key");
 }
 
 #define NEW_POOL "{'pool':'new','pool_name':'second','hashrate':'1 kH/s'}"
@@ -273,6 +324,57 @@ WORLD_TEST(pool_that_a_backup_replaces_keeps_its_chain_for_a_return)
     assert_string_equal(pool_of(node), name);
     act(node, "settings/pool", second);
     assert_string_equal(text_at(shoal_ask(node, "status"), "tip.id"), link);
+}
+
+WORLD_TEST(newer_backup_of_another_pool_has_the_newer_secret_of_the_first_one)
+{
+    struct scene scene = begin(world);
+    const char *first =
+        world_text(world, "{'pool':'%.16s'}", text_at(shoal_ask(scene.node, "status"), "pool.id"));
+    act(scene.node, "settings/seeds", "{'private':'1'}");
+    struct shoal *moved = add_machine(&scene, back_up(scene.node, "first"));
+    act(scene.node, "settings/seeds", "{'new_secret':'1'}");
+    const char *invitation = shoal_run(scene.node, "invite --address node:8400");
+    act(scene.node, "settings/pool", NEW_POOL);
+    assert_string_equal(restore(moved, back_up(scene.node, "last"), ""), "backup");
+    shoal_stop(scene.node);
+    shoal_start(moved);
+    act(moved, "settings/pool", first);
+    assert_string_equal(shoal_run(moved, "invite --address node:8400"), invitation);
+}
+
+WORLD_TEST(node_in_another_pool_gets_the_receivers_of_its_lost_store_back)
+{
+    struct scene scene = begin(world);
+    add_receiver(scene.node, "hook");
+    const char *saved = back_up(scene.node, "saved");
+    act(scene.node, "settings/pool", NEW_POOL);
+    shoal_stop(scene.node);
+    assert_int_equal(unlink(world_text(world, "%s/chain/store.mdb", shoal_data(scene.node))), 0);
+    restore(scene.node, saved, "");
+    shoal_start(scene.node);
+    assert_string_equal(pool_of(scene.node), "second");
+    assert_int_equal(count_receivers(scene.node), 1);
+}
+
+WORLD_TEST(pool_of_the_configuration_file_stays_also_without_a_history)
+{
+    struct scene scene = scene_begin(world);
+    struct shoal *node = scene.node, *stranger = scene_add_stranger(&scene);
+    const char *data = shoal_data(node), *history = world_text(world, "%s/changes.json", data);
+    const char *id = text_at(shoal_ask(node, "status"), "pool.id");
+    assert_int_equal(unlink(history), 0);
+    const char *saved = back_up(node, "saved");
+    shoal_stop(node);
+    shoal_configure(node, "pool = %s.pool\nleave-pool = %.16s", shoal_data(stranger), id);
+    shoal_start(node);
+    shoal_stop(node);
+    assert_int_equal(unlink(history), 0);
+    assert_int_equal(
+        shoal_try(node, "restore %s --replace --all --config %s.conf", saved, data).status, 1);
+    restore(node, saved, world_text(world, " --config %s.conf", data));
+    shoal_start(node);
+    assert_string_equal(pool_of(node), "other");
 }
 
 static void assert_first_node_has_ended(struct shoal *node)

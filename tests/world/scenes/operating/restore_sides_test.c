@@ -22,6 +22,7 @@ struct copies {
     bool has_changed_pool;
 };
 
+// NOLINTNEXTLINE(cert-env33-c): the test moves files as an owner would
 #define SHELL(world, ...) assert_int_equal(system(world_text(world, __VA_ARGS__)), 0)
 
 static const char *data_of(const struct copies *copies, enum copy copy)

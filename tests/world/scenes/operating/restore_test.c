@@ -241,6 +241,7 @@ WORLD_TEST(only_a_missing_or_damaged_file_of_the_same_node_comes_from_the_backup
     write_file(path_of(world, data, files[4]), stray, strlen(stray));
     shoal_run(scene.node, "restore %s --replace", saved);
     assert_string_equal(secret_of(world, data), secret);
+    assert_string_equal(text_of(world, data, "setup.conf.damaged"), stray);
     static const char zeros[32] = "", torn[32] = "{\"number\":1,", cut[] = "secret = 12";
     const struct text_span settings[] = {{"", 0}, {zeros, sizeof(zeros)}, text_span_of(cut)};
     for (size_t i = 0; i < sizeof(settings) / sizeof(settings[0]); i++) {
@@ -252,7 +253,7 @@ WORLD_TEST(only_a_missing_or_damaged_file_of_the_same_node_comes_from_the_backup
     }
 }
 
-WORLD_TEST(damaged_settings_of_another_pool_bring_back_neither_its_secret_nor_a_replaced_one)
+WORLD_TEST(only_lost_settings_let_an_older_backup_change_the_pool_and_its_secret_stays_replaced)
 {
     struct scene scene = scene_prepare(world);
     const char *saved = save_and_withdraw(&scene, "'new_secret':'1'");
@@ -267,6 +268,9 @@ WORLD_TEST(damaged_settings_of_another_pool_bring_back_neither_its_secret_nor_a_
     assert_string_not_equal(secret_of(world, data), secret);
     const char *stray = world_text(world, "oops\n%s", text_of(world, data, "setup.conf"));
     write_file(path_of(world, data, "setup.conf"), stray, strlen(stray));
+    assert_int_equal(shoal_try(scene.node, "restore %s --replace", saved).status, 1);
+    assert_string_equal(text_of(world, data, "setup.conf"), stray);
+    damage_file(path_of(world, data, "setup.conf"), MISSING);
     assert_contains(shoal_run(scene.node, "restore %s --replace --json", saved),
                     "\"changes_pool\":true");
     assert_string_equal(secret_of(world, data), secret);

@@ -177,6 +177,14 @@ WORLD_TEST(token_changes_no_account_with_the_backup_of_any_node)
         assert_int_equal(count_at(shoal_ask(node, "accounts"), "accounts"), 0);
         assert_int_equal(count_at(client_read(token, "audit"), "entries"), 1 + i);
     }
+    // The node still lacks the backup's account, so it is not simply the newer side.
+    shoal_run(scene.node, "backup %s.saved --config %s.conf", shoal_data(scene.node),
+              shoal_data(scene.node));
+    shoal_stop(node);
+    assert_int_equal(shoal_try(node, "restore %s.saved --replace", shoal_data(scene.node)).status,
+                     1);
+    shoal_run(node, "restore %s.saved --replace --keep", shoal_data(scene.node));
+    shoal_run(node, "restore %s.saved --replace", shoal_data(scene.node));
 }
 
 WORLD_TEST(upload_over_the_same_node_keeps_its_access_unless_all_is_asked_for)
