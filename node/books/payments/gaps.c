@@ -18,7 +18,7 @@ static const struct {
          "the disk has damaged records of that time, and the node has not read their blocks again"},
     [GAP_NOT_TAKEN] = {"not_taken", "the node could not take in the payments of a previous pool; "
                                     "it tries again at each start"},
-    [GAP_NO_SOLO] = {"no_solo", "the chain was not searched for solo blocks. This "
+    [GAP_NO_SOLO] = {"no_solo", "an earlier release did not search the chain for solo blocks. This "
                                 "affects only solo blocks found at another node, or forgotten in a "
                                 "restore or on a full disk"},
 };

@@ -438,11 +438,8 @@ enum found ledger_read_gaps(struct store *store, enum coin coin, int64_t genesis
     collect_gaps(&book, false, now_s, gaps);
     // The caller states the time after ledger_read_scanned.
     book.vouching.is_watching = true;
-    if (book.vouching.until_s > book.scan.until_s) {
+    if (book.vouching.until_s > book.scan.until_s)
         coin_book_add_unvouched(
             &book, &(struct gap){GAP_NO_DAEMON, book.scan.until_s, book.vouching.until_s}, gaps);
-        // The watched time is not imported, so this replaces its note.
-        gaps_add(gaps, &(struct gap){GAP_NO_SOLO, book.scan.until_s, book.vouching.until_s});
-    }
     return gaps->count > 0 ? FOUND_YES : FOUND_NO;
 }

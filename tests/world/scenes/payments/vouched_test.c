@@ -1,8 +1,6 @@
 // The tax file of a member without a full node, in a club of two with merged mining.
 #include <string.h>
-#include "node/books/payments/gaps.h"
 #include "node/books/payments/payments.h"
-#include "node/io/pool/file.h"
 #include "sharechain/store/store.h"
 #include "tests/world/actors/cheat.h"
 #include "tests/world/actors/inbox.h"
@@ -201,22 +199,6 @@ WORLD_TEST(watched_time_without_a_block_has_the_note_until_a_full_node_has_read_
                 has_note(&club, BY_LENDER));
     add_full_nodes(&club);
     assert_false(has_note(&club, NO_SOLO));
-}
-
-WORLD_TEST(watched_time_of_an_earlier_pool_may_lack_solo_blocks)
-{
-    struct pool_error error;
-    struct club club = begin(world);
-    struct pool other = club.scene.pool;
-    const char *path = world_text(world, "%s.other", shoal_data(club.friend));
-    const char *left = text_at(shoal_ask(club.friend, "status"), "pool.id");
-    assert_true(pool_set(&other, "name", "other", &error) && pool_finish(&other, &error));
-    assert_true(pool_file_write(path, &other, &(struct error){}));
-    assert_false(has_note(&club, gap_cause_text(GAP_NO_SOLO)));
-    shoal_configure(club.friend, "pool = %s\nleave-pool = %.16s\nsecret = %064d", path, left, 1);
-    restart(&club, 5 * SECOND);
-    world_advance(world, MINUTE);
-    assert_true(has_note(&club, gap_cause_text(GAP_NO_SOLO)));
 }
 
 WORLD_TEST(break_in_which_the_other_member_goes_solo_is_a_gap_and_a_restart_is_none)
