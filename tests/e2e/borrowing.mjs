@@ -122,6 +122,9 @@ class Borrowing {
             const { borrowing, aux_borrowing: aux } = await node.ask('status');
             return borrowing.source === 'trusted' && aux.source === 'trusted';
         });
+        // A template can arrive before the sync has ended, and the jobs are solo until then.
+        await checkReached('the jobs are for the pool', WAIT_S,
+                           async () => (await node.ask('status')).job.is_solo === false);
     }
 
     // Finds a block of both coins, and returns what the daemons have at their tips then.
