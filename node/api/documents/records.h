@@ -70,7 +70,7 @@ typedef void document_gap_seen(void *context, const struct document_gap *gap);
 void document_each_gap(const struct document_sources *sources, enum coin coin,
                        const struct document_period *period, document_gap_seen *seen,
                        void *context);
-// Writes a note on what the payments of vouched blocks rest. False if the period has none.
+// Writes a note on what the rows rest without a daemon. False unless ledger_has_vouched holds.
 bool document_write_vouched(const struct document_sources *sources, enum coin coin,
                             const struct document_period *period, struct payment_csv_note *note);
 // A document_gap_seen that puts the gap into a sink.

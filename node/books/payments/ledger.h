@@ -183,8 +183,8 @@ int64_t ledger_vouched_height(const struct ledger *ledger, enum coin coin);
 size_t ledger_lender_questions(struct ledger *ledger, struct hash256 *ids, size_t max);
 // The lender's daemon has this auxiliary block as a mature one, or else has replaced it.
 void ledger_take_lender_word(struct ledger *ledger, const struct hash256 *id, bool is_mature);
-// True if a payment from since_s to before end_s may be of a vouched block. The coin may be that of
-// an earlier pool.
+// True if the time from since_s to before end_s has a vouched block, or was watched but scanned by
+// no daemon. The coin may be that of an earlier pool, for which only vouched blocks count.
 bool ledger_has_vouched(const struct ledger *ledger, enum coin coin, int64_t since_s,
                         int64_t end_s);
 

@@ -524,7 +524,7 @@ WORLD_TEST(store_that_is_moved_aside_gives_way_to_neither_a_new_nor_a_kept_one)
     const char *kept = change_pool(&owner, "second");
     start(node);
     stop_for_first_pool(node);
-    shoal_run(node, "restore %s/saved --replace", world_folder(world));
+    shoal_run(node, "restore %s/saved --replace --all", world_folder(world));
     start(node);
     assert_int_equal(rename(world_text(world, "%s/store.mdb", chain),
                             world_text(world, "%s/" STORE_OLD_NAME, chain)),
