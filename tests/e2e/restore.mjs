@@ -292,8 +292,8 @@ async function install() {
 }
 
 // Returns the path of the download.
-async function download(browser, scene) {
-    const path = join(folder('download'), 'shoal-backup.tar');
+async function download(browser, scene, name) {
+    const path = join(folder(name), 'shoal-backup.tar');
     const watched = await WatchedPage.open(browser, `${scene.url}#/settings/backup`, PHONE);
     await signIn(watched, 'ada', ADMIN_PASSWORD);
     const arrived = watched.page.waitForEvent('download');
@@ -384,7 +384,19 @@ function lastAudited({ data }) {
     return `${entry.action} ${entry.who} ${entry.from}`;
 }
 
-async function judgeSettings(watched, fresh, saved) {
+// `later` has a change that the node lacks.
+async function judgeChoice(watched, fresh, later) {
+    await shoal('token', 'create', '--role', 'viewer', '--label', 'new', '--data', fresh.data);
+    await upload(watched, later);
+    await watched.waitForText('dialog.question', 'have each changed');
+    await watched.judgeLayout('the choice of a side');
+    await watched.page.locator('dialog.question [value="all"]').click();
+    await watched.waitForText('dialog.question', 'come from the backup');
+    await watched.page.locator('dialog.question [value="no"]').click();
+    await watched.waitForText('#restore-form', 'Nothing was changed');
+}
+
+async function judgeSettings(watched, fresh, saved, later) {
     const extra = join(fresh.data, 'notes.txt');
     writeFileSync(extra, 'changed');
     await watched.page.goto(`${fresh.url}?again#/settings/backup`);
@@ -394,6 +406,7 @@ async function judgeSettings(watched, fresh, saved) {
     await watched.judgeLayout('the question before a restore');
     await watched.page.locator('dialog.question [value="no"]').click();
     await watched.waitForText('#restore-form', 'Nothing was changed');
+    await judgeChoice(watched, fresh, later);
     checkEqual('a refused question changes nothing', readFileSync(extra, 'utf8'), 'changed');
     await watched.page.check('#restore-all');
     await upload(watched, saved);
@@ -424,7 +437,7 @@ async function judgeBrowser(browser) {
         const found = await belongings(data, address);
         return found.payments.length === 2 && found;
     });
-    const saved = await download(browser, scene), fresh = await install();
+    const saved = await download(browser, scene, 'download'), fresh = await install();
     const refused = await shoal('restore', await earlierBackup('waiting'), '--data', fresh.data);
     check('the command refuses a node that waits for its setup',
           refused.code === 1 && refused.error.includes('waits for its setup'), refused.error);
@@ -449,8 +462,10 @@ async function judgeBrowser(browser) {
                'restore setup page 127.0.0.1');
     const keyOf = (path) => readFileSync(join(path, 'identity.key'), 'hex');
     check('the twin has an identity of its own', keyOf(fresh.data) !== keyOf(data));
+    await shoal('token', 'create', '--role', 'viewer', '--label', 'old', '--data', data);
+    const later = await download(browser, scene, 'later');
     await scene.node.process.stop();
-    await judgeSettings(watched, fresh, saved);
+    await judgeSettings(watched, fresh, saved, later);
     checkEqual('without a twin, the identity is the old one', keyOf(fresh.data), keyOf(data));
     await watched.close();
 }
