@@ -270,8 +270,10 @@ async function judgeExamples() {
     for (const example of await readExamples()) {
         const words = example.replace(/ > \S+$/, '').split(' ').map((word) => values[word] ?? word);
         await preparations[words[0]]?.();
+        // These examples name another pool, which the node's data directory would refuse.
+        const data = words[0] === 'config' ? join(cwd, 'unused-data') : node.data;
         const { code, error } = await runCommand(SHOAL, words, {
-            cwd, env: { HOME: cwd, SHOAL_DATA: node.data },
+            cwd, env: { HOME: cwd, SHOAL_DATA: data },
             input: { 'account': 'correct horse battery\n', 'reset-best': 'y\n' }[words[0]] });
         check(`shoal ${example}`, code === 0, error);
     }
