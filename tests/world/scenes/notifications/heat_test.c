@@ -583,7 +583,7 @@ WORLD_TEST_V1(mute_device_stays_hot_in_another_pool, ONLY_V1)
     garage->is_mute = false;
     garage->temperature_c = 60;
     pass(&shed, 15);
-    assert_string_equal(told(&shed), "pps");
+    assert_string_equal(told(&shed), "ps");
 }
 
 WORLD_TEST_V1(heat_is_forgotten_while_devices_are_not_read, ONLY_V1)
