@@ -203,8 +203,8 @@ void pair_book_choose(struct pair_book *book, const struct payee *pair, bool cou
     save(book, RECORD_PAIR_CHOICE, pair, counts);
 }
 
-// Drops only what is known to be unpaid or beyond PAIRS_KEPT_MAX. The pairs of the window stay,
-// because the next block may pay them.
+// Removes a pair only if it is known to be unpaid, or exceeds PAIRS_KEPT_MAX. The pairs of the
+// window stay, because the next block may pay them.
 static void apply_bounds(struct pair_book *book, const struct aux_book *window)
 {
     const bool drops_pairs = book->has_grown && aux_book_is_current(window);
@@ -233,8 +233,8 @@ static void notice_payments(struct pair_book *book)
     book->is_mark_checked = false;
 }
 
-// The oldest pair of an auxiliary address is kept first, so nobody takes its place by copying the
-// address from the share-chain.
+// The oldest pairs of an auxiliary address have priority. A stranger that copies the address from
+// the share-chain therefore cannot displace them.
 bool pair_book_follow(struct pair_book *book, const struct aux_book *window)
 {
     enum found kept = FOUND_NO;

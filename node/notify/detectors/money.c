@@ -39,8 +39,8 @@ struct facts {
 struct coin_progress {
     bool has_begun; // with payments, which need the daemon's tip; finds do not wait for that
     struct paid_marks paid, found;
-    // The finds up to this number are decided. Numbers differ between stores, so the marks decide
-    // what is news, and each process begins at 0. The saved number only replaces missing marks.
+    // The finds up to this number have been checked. Numbers differ between stores, so each process
+    // begins at 0 and skips the marked finds. The saved number is used only if there are no marks.
     uint64_t block_number;
     bool has_read_finds;
     int64_t first_find_height; // of the first find that this process has reported; 0: none
