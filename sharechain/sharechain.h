@@ -485,6 +485,7 @@ size_t sharechain_link_lacking(struct sharechain *chain, const struct link_lack 
 struct mint_spec {
     struct hash256 prev;     // the daemon's tip; must be a valid header here
     uint64_t coinbase_value; // of the template
+    uint32_t template_time;  // it decides whether the block is an easy one; 0: the clock does
     bool has_witness;
     struct hash256 witness_commitment;
     // From the auxiliary daemon's template, or nullptr. Not used without an auxiliary chain.
@@ -516,7 +517,7 @@ struct mint {
     int64_t height;   // of the block
     struct pace pace; // of prev
     uint64_t coinbase_value;
-    // Range and bits for ntime: the time rules and, on testnet4, the bits that depend on the time.
+    // Range and bits for ntime: the time rules and, with easy blocks, one side of their mark.
     uint32_t header_time_min;
     uint32_t header_time_max;
     uint32_t header_bits;

@@ -115,7 +115,6 @@ const struct chain_params *address_known_coin(size_t i)
     static const struct chain_params others[] = {
         // The test network of Dogecoin
         {.p2pkh_version = 0x71, .p2sh_versions = {0xc4, 0xc4}, .secret_version = 0xf1},
-        {.cashaddr_prefix = "bchtest", .secret_version = 0xef},
         {.cashaddr_prefix = "ectest", .secret_version = 0xef},
         {.cashaddr_prefix = "ecash", .secret_version = 0x80, .title = "eCash"},
         {.cashaddr_prefix = "etoken", .secret_version = 0x80, .title = "eCash token"},

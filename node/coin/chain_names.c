@@ -14,6 +14,7 @@ static const struct chain_params *row_of(enum chain_choice choice, size_t i)
 static bool is_chosen(enum chain_choice choice, const struct chain_params *chain)
 {
     return (choice != CHAINS_REACHING_BEFORE || chain->retarget_reaches_before) &&
+           (choice != CHAINS_ANY_ANCHOR || chain->allows_any_anchor) &&
            (choice != CHAINS_MERGED || chain->usual_aux_chain != nullptr);
 }
 

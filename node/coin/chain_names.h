@@ -8,6 +8,7 @@
 enum chain_choice {
     CHAINS_ALL,
     CHAINS_REACHING_BEFORE, // with retarget_reaches_before
+    CHAINS_ANY_ANCHOR,      // with allows_any_anchor
     CHAINS_AUX,
     CHAINS_MERGED, // those with a usual auxiliary chain, as in "dogecoin on litecoin"
 };

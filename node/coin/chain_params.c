@@ -67,8 +67,9 @@ static const struct chain_params chains[] = {
         .pow = POW_SHA256D,
         .halving_interval = 210000,
         .maturity = 100,
-        .bits_rule = BITS_RETARGET_TESTNET4,
+        .bits_rule = BITS_RETARGET_BIP94,
         .bits_limit = 0x1d00ffff,
+        .has_easy_blocks = true,
         .spacing = 600,
         .bip54_period = RETARGET_BLOCKS,
         .p2pkh_version = 0x6f,
@@ -298,6 +299,47 @@ static const struct chain_params chains[] = {
         .rpc_port = 18443,
         .rpc_chain_names = {"regtest"},
     },
+    {
+        .code = CHAIN_CHIPNET,
+        .name = "chipnet",
+        // The testnet4 of Bitcoin Cash has the same one. Its daemons report another chain name.
+        .first_block = "000000001dd410c49a788668ce26751718cc797474d3152a5fc073dd44fd9f7b",
+        .record_number = 14,
+        .pow = POW_SHA256D,
+        .halving_interval = 210000,
+        .maturity = 100,
+        .bits_rule = BITS_ASERT,
+        .bits_limit = 0x1d00ffff,
+        .has_easy_blocks = true,
+        .asert = {.bits = 0x1d00ffff, .height = 16843, .time = 1605451779, .half_life_s = 3600},
+        .spacing = 600,
+        .fast_time = 1794744000, // 2026-11-15 12:00 UTC, half a year before the main network
+        .pool_version_min = 3,
+        .usual_outputs = CASH_OUTPUTS,
+        .anchor_height_min = 116928, // it left that testnet4 at block 115,252
+        .allows_any_anchor = true,
+        .p2pkh_version = 0x6f,
+        .p2sh_versions = {0xc4, 0xc4},
+        .secret_version = 0xef,
+        .cashaddr_prefix = "bchtest",
+        .address_beginnings = "bchtest:q or bchtest:p",
+        .template_lacks_rules = true,
+        .has_sorted_txs = true,
+        .daemon_size_option = "blockmaxsize=2000000", // the daemon warns of a larger value
+        BITCOIN_CASH_NODE,
+        .daemon_folder = "chipnet",
+        .daemon_rpc_option = "server=1",
+        // Release 29.2.0 lacks the fast blocks.
+        .daemon_version_rules = 29020100,
+        .daemon_version_min = 29020100,
+        .daemon_subversion = "/Bitcoin Cash Node:",
+        .other_subversion = "/bchd:",
+        .daemon_version_has_build = true,
+        .daemon_expires = true,
+        .daemon_parks_blocks = true,
+        .rpc_port = 48332,
+        .rpc_chain_names = {"chip", "chipnet"}, // bchd reports chipnet
+    },
 };
 
 const struct chain_params *chain_params_row(size_t i)
@@ -335,7 +377,20 @@ bool chain_is_toy(const struct chain_params *params)
 
 bool chain_has_cheap_blocks(const struct chain_params *params)
 {
-    return chain_is_toy(params) || params->bits_rule == BITS_RETARGET_TESTNET4;
+    return chain_is_toy(params) || params->has_easy_blocks;
+}
+
+bool chain_bits_are_easy(const struct chain_params *params, uint32_t bits)
+{
+    return params->has_easy_blocks && bits == params->bits_limit;
+}
+
+int64_t chain_easy_mark(const struct chain_params *params, struct pace pace, int64_t height,
+                        uint32_t parent_time)
+{
+    if (!params->has_easy_blocks)
+        return INT64_MAX;
+    return parent_time + 2 * (int64_t)chain_block_spacing(params, pace, height);
 }
 
 bool chain_has_segwit(const struct chain_params *params)
@@ -373,7 +428,7 @@ uint32_t chain_block_spacing(const struct chain_params *params, struct pace pace
 uint32_t chain_retarget_bits(const struct chain_params *params, uint32_t scaled_bits,
                              int64_t first_time, int64_t last_time)
 {
-    assert(params->bits_rule == BITS_RETARGET || params->bits_rule == BITS_RETARGET_TESTNET4);
+    assert(params->bits_rule == BITS_RETARGET || params->bits_rule == BITS_RETARGET_BIP94);
     struct u256 target;
     struct u256 limit;
     bool is_scalable = target_expand(scaled_bits, &target);

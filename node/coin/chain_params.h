@@ -16,17 +16,18 @@ enum chain_code {
     CHAIN_LITECOIN = 17,
     CHAIN_LITECOIN_REGTEST = 20,
     CHAIN_BITCOINCASH = 33,
+    CHAIN_CHIPNET = 34,
     CHAIN_BITCOINCASH_REGTEST = 36,
     CHAIN_DEVCHAIN = 64,
     CHAIN_DEVCHAIN_SCRYPT = 80,
 };
 
 enum bits_rule {
-    BITS_RETARGET,          // every 2016 blocks
-    BITS_RETARGET_TESTNET4, // BIP 94 with the 20-minute exception
-    BITS_ASERT,             // every block, from its parent's height and time
-    BITS_CONSTANT,          // always bits_limit
-    BITS_OF_ANCHOR,         // the bits of the anchor header
+    BITS_RETARGET,       // every 2016 blocks
+    BITS_RETARGET_BIP94, // the same, but from the bits of the first block of a period
+    BITS_ASERT,          // every block, from its parent's height and time
+    BITS_CONSTANT,       // always bits_limit
+    BITS_OF_ANCHOR,      // the bits of the anchor header
 };
 
 // The constants of BITS_ASERT. A block has these bits if its parent is on the schedule: one level
@@ -66,6 +67,9 @@ struct chain_params {
     uint16_t maturity;         // levels until a coinbase can be spent
     enum bits_rule bits_rule;
     uint32_t bits_limit; // easiest bits of the coin; 0 with BITS_OF_ANCHOR
+    // A block that is dated after chain_easy_mark has bits_limit instead of its usual bits. Anyone
+    // can make such a block, so it proves no work.
+    bool has_easy_blocks;
     struct asert_schedule asert;
     // Target time of a level in s; 2016 of them are the timespan of a retarget
     uint32_t spacing;
@@ -81,6 +85,7 @@ struct chain_params {
     uint16_t bip54_period;
     uint8_t pool_version_min;   // the first protocol version that has this chain
     uint32_t anchor_height_min; // bits_rule and the last fork block hold from here on
+    bool allows_any_anchor;     // its height need not be a multiple of 2016; a period begins there
     uint16_t usual_outputs;     // "outputs" of new pools; 0: the default of a pool file
     uint8_t p2pkh_version;
     // Addresses are encoded with the first version byte. If the second differs, it is Bitcoin's:
@@ -150,8 +155,14 @@ bool chain_is_toy(const struct chain_params *params);
 // True if a node without a daemon can make a valid block from the headers alone. Of the scrypt
 // chains, Litecoin needs its MWEB part, and the node has no headers of Dogecoin.
 bool chain_allows_empty_blocks(const struct chain_params *params);
-// True for toy chains, and for test networks on which some blocks have the least difficulty.
+// True for toy chains, and for test networks with easy blocks.
 bool chain_has_cheap_blocks(const struct chain_params *params);
+// True if the chain has easy blocks, and these are their bits.
+bool chain_bits_are_easy(const struct chain_params *params, uint32_t bits);
+// The last time at which the block at this height has its usual bits: two block times after its
+// parent. INT64_MAX on a chain without easy blocks.
+int64_t chain_easy_mark(const struct chain_params *params, struct pace pace, int64_t height,
+                        uint32_t parent_time);
 // False if the chain pays only P2PKH and P2SH, and its blocks have no witness data.
 bool chain_has_segwit(const struct chain_params *params);
 // True if the chain's P2SH addresses also have an old form, with Bitcoin's version byte.

@@ -9,7 +9,6 @@
 #define DATED_EARLY_MAX_S   600
 #define HEADER_TIME_AHEAD_S 7200
 #define HEADER_TIME_ROOM_S  3600 // that an early date leaves to the miners' ntime
-#define TESTNET_EXCEPTION_S 1200
 
 const char *mint_result_text(enum mint_result result)
 {
@@ -83,8 +82,7 @@ static void mint_body(struct sharechain *chain, struct link *anchor, struct mint
 }
 
 // Section 9, Time: a peer holds back a link that is ahead of its clock, but no node refuses an
-// early one. On testnet4, the time selects the bits of the header, which must be those of the
-// template.
+// early one. With easy blocks, the time selects the bits of the header.
 static int64_t early_clock(const struct sharechain *chain, const struct mint_spec *spec,
                            const struct header_node *prev)
 {
@@ -92,24 +90,26 @@ static int64_t early_clock(const struct sharechain *chain, const struct mint_spe
     int64_t early = clock - (spec->lead_s < DATED_EARLY_MAX_S ? spec->lead_s : DATED_EARLY_MAX_S);
     bool has_room = early + HEADER_TIME_AHEAD_S >=
                     (int64_t)header_chain_time_min(chain->headers, prev) + HEADER_TIME_ROOM_S;
-    return has_room && chain->pool->chain->bits_rule != BITS_RETARGET_TESTNET4 ? early : clock;
+    return has_room && !chain->pool->chain->has_easy_blocks ? early : clock;
 }
 
-// Sets the range of ntime: section 5's rules on header_time and, on testnet4, the 20 minutes after
-// which other bits are required.
-static void mint_header_times(const struct sharechain *chain, const struct header_node *prev,
-                              struct mint *mint)
+// Sets the range of ntime: section 5's rules on header_time, and one side of the mark after which a
+// block is easy. The template's time chooses the side, because its bits must be those of the jobs,
+// and its maker has another clock.
+static void mint_header_times(const struct sharechain *chain, const struct mint_spec *spec,
+                              const struct header_node *prev, struct mint *mint)
 {
+    uint32_t time = spec->template_time != 0 ? spec->template_time : mint->info.time;
+    int64_t mark = chain_easy_mark(chain->pool->chain, prev->pace, prev->height + 1, prev->time);
     mint->header_time_min = header_chain_time_min(chain->headers, prev);
     mint->header_time_max = mint->info.time + HEADER_TIME_AHEAD_S;
-    mint->header_bits = header_chain_required_bits(chain->headers, prev, mint->info.time);
-    if (chain->pool->chain->bits_rule != BITS_RETARGET_TESTNET4)
-        return;
-    uint32_t exception = prev->time + TESTNET_EXCEPTION_S;
-    if (mint->info.time > exception && exception + 1 > mint->header_time_min)
-        mint->header_time_min = exception + 1;
-    if (mint->info.time <= exception && exception < mint->header_time_max)
-        mint->header_time_max = exception;
+    if (time < mint->header_time_min)
+        time = mint->header_time_min;
+    mint->header_bits = header_chain_required_bits(chain->headers, prev, time);
+    if (time > mark && mark + 1 > mint->header_time_min)
+        mint->header_time_min = (uint32_t)mark + 1;
+    if (time <= mark && mark < mint->header_time_max)
+        mint->header_time_max = (uint32_t)mark;
 }
 
 // Section 4: the targets and the largest grain_shift that follow from link_bits.
@@ -186,7 +186,7 @@ static enum mint_result mint_fill(struct sharechain *chain, const struct mint_sp
     mint->is_detached = spec->is_alone || is_detached(anchor, prev);
     if (!mint_plans(chain, anchor, prev, mint))
         return MINT_WINDOW_INCOMPLETE;
-    mint_header_times(chain, prev, mint);
+    mint_header_times(chain, spec, prev, mint);
     if (mint->header_time_min > mint->header_time_max)
         return MINT_CLOCK_BEHIND;
     mint_body(chain, anchor, mint);

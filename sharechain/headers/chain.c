@@ -99,18 +99,34 @@ bool header_node_leads(const struct header_node *best, const struct header_node 
     return u256_compare(&lead, &least) >= 0;
 }
 
+static bool begins_period(const struct header_node *node)
+{
+    return node->parent == nullptr || node->height % RETARGET_PERIOD == 0;
+}
+
+// The bits that a header would have if it were no easy block. With ASERT they follow from its
+// parent. The anchor's parent is unknown, so an easy anchor gets the bits of its child.
+static uint32_t usual_bits_of(const struct chain_params *params, const struct header_node *node)
+{
+    if (!chain_bits_are_easy(params, node->bits))
+        return node->bits;
+    if (params->bits_rule != BITS_ASERT)
+        return begins_period(node) ? node->bits : node->parent->usual_bits;
+    const struct header_node *base = node->parent != nullptr ? node->parent : node;
+    return retarget_asert_bits(params, node->pace, base->height, base->time);
+}
+
 // Sets what a node keeps of its retarget period, so that no rule needs ancestors.
 static void set_period(const struct pool *pool, struct header_node *node)
 {
     const struct header_node *parent = node->parent;
-    if (parent != nullptr && node->height % RETARGET_PERIOD != 0) {
+    node->usual_bits = usual_bits_of(pool->chain, node);
+    if (!begins_period(node)) {
         node->period_bits = parent->period_bits;
         node->period_time = parent->period_time;
-        node->usual_bits = node->bits == pool->chain->bits_limit ? parent->usual_bits : node->bits;
         return;
     }
-    node->period_bits = node->bits;
-    node->usual_bits = node->bits;
+    node->period_bits = node->usual_bits;
     node->period_time = node->time;
     // The very first period has no header before it and is one interval shorter.
     if (pool->chain->retarget_reaches_before && node->height > 0)
@@ -184,19 +200,8 @@ static uint32_t retarget_after(const struct header_chain *chain, const struct he
     const struct chain_params *params = chain->pool->chain;
     // BIP 94: use the first header of the period. It is never a minimum-difficulty exception; the
     // last one may be.
-    uint32_t scaled =
-        params->bits_rule == BITS_RETARGET_TESTNET4 ? parent->period_bits : parent->bits;
+    uint32_t scaled = params->bits_rule == BITS_RETARGET_BIP94 ? parent->period_bits : parent->bits;
     return chain_retarget_bits(params, scaled, parent->period_time, parent->time);
-}
-
-// Bits within a period on testnet4: the limit if the header is more than 20 minutes after its
-// parent, else those of the last header that was not such an exception.
-static uint32_t testnet4_bits(const struct chain_params *params, const struct header_node *parent,
-                              uint32_t time)
-{
-    if ((int64_t)time > (int64_t)parent->time + 2 * (int64_t)params->spacing)
-        return params->bits_limit;
-    return parent->usual_bits;
 }
 
 static uint32_t bits_at_pace(const struct header_chain *chain, const struct header_node *parent,
@@ -204,13 +209,16 @@ static uint32_t bits_at_pace(const struct header_chain *chain, const struct head
 {
     const struct chain_params *params = chain->pool->chain;
     bool is_retarget = (parent->height + 1) % RETARGET_PERIOD == 0;
+    bool is_late = time > chain_easy_mark(params, pace, parent->height + 1, parent->time);
     switch (params->bits_rule) {
     case BITS_RETARGET:
-        return is_retarget ? retarget_after(chain, parent) : parent->bits;
-    case BITS_RETARGET_TESTNET4:
-        return is_retarget ? retarget_after(chain, parent) : testnet4_bits(params, parent, time);
+    case BITS_RETARGET_BIP94:
+        if (is_retarget)
+            return retarget_after(chain, parent);
+        return is_late ? params->bits_limit : parent->usual_bits;
     case BITS_ASERT:
-        return retarget_asert_bits(params, pace, parent->height, parent->time);
+        return is_late ? params->bits_limit
+                       : retarget_asert_bits(params, pace, parent->height, parent->time);
     case BITS_CONSTANT:
         return params->bits_limit;
     case BITS_OF_ANCHOR:
@@ -225,6 +233,11 @@ uint32_t header_chain_required_bits(const struct header_chain *chain,
     return bits_at_pace(chain, parent, parent->pace, time);
 }
 
+uint32_t header_chain_usual_bits(const struct header_chain *chain, const struct header_node *parent)
+{
+    return header_chain_required_bits(chain, parent, parent->time);
+}
+
 // The earliest time of the first or last header of a period; 0 for other headers. BIP 54's limits
 // apply before its activation, too: a later time is valid either way.
 static int64_t period_time_min(const struct chain_params *params, const struct header_node *parent)
@@ -233,7 +246,7 @@ static int64_t period_time_min(const struct chain_params *params, const struct h
     if (period == 0)
         return 0;
     if (height % period == 0) {
-        bool has_bip94 = params->bits_rule == BITS_RETARGET_TESTNET4;
+        bool has_bip94 = params->bits_rule == BITS_RETARGET_BIP94;
         return (int64_t)parent->time - (has_bip94 ? TIME_WARP_BIP94_S : TIME_WARP_BIP54_S);
     }
     if (height % period != period - 1)
@@ -257,7 +270,7 @@ uint32_t header_chain_plain_bits(const struct header_chain *chain, const struct 
     const struct chain_params *params = chain->pool->chain;
     switch (params->bits_rule) {
     case BITS_RETARGET:
-    case BITS_RETARGET_TESTNET4:
+    case BITS_RETARGET_BIP94:
     case BITS_ASERT:
         return node->period_bits;
     case BITS_CONSTANT:

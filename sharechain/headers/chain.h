@@ -41,9 +41,9 @@ struct header_node {
     uint32_t time;
     uint32_t median_time; // a child's time must be above it (section 6)
     uint32_t bits;
-    uint32_t period_bits;   // of the first header of its retarget period
+    uint32_t period_bits;   // usual_bits of the first header of its retarget period
     uint32_t period_time;   // start time for the retarget at the end of this period
-    uint32_t usual_bits;    // latest bits in its period that are not testnet4's minimum difficulty
+    uint32_t usual_bits;    // its bits, or those that it would have if it were no easy block
     uint64_t child_subsidy; // of the next block
     uint8_t bytes[HEADER_SIZE];
 };
@@ -136,19 +136,22 @@ size_t header_chain_count(const struct header_chain *chain); // good headers
 // The ancestor of node, or node itself, at this height. It must be between the heights of anchor
 // and node. nullptr if a header on the way is not in memory; the recent ones always are.
 const struct header_node *header_node_ancestor(const struct header_node *node, int64_t height);
-// True if the best header leads node by the work of this many levels. Heights prove less: on
-// testnet4 any peer can add headers of the minimum difficulty.
+// True if the best header leads node by the work of this many levels. Heights prove less: on a
+// chain with easy blocks, any peer can add headers.
 bool header_node_leads(const struct header_node *best, const struct header_node *node,
                        unsigned levels);
 // The bits required of a child of parent with this time (rules of the coin, section 1).
 uint32_t header_chain_required_bits(const struct header_chain *chain,
                                     const struct header_node *parent, uint32_t time);
+// The bits required of a child of parent that is no easy block.
+uint32_t header_chain_usual_bits(const struct header_chain *chain,
+                                 const struct header_node *parent);
 // The earliest time of a child that coin daemons accept: after the median time of 11 headers. On
 // Bitcoin's chains, the first header of a period is at most two hours before its parent (BIP 54;
 // testnet4: ten minutes, BIP 94), and the last one is not before the first (BIP 54).
 uint32_t header_chain_time_min(const struct header_chain *chain, const struct header_node *parent);
-// The bits that determine the window of an epoch with this tip (b in section 8): those at its
-// height rounded down to a multiple of 2016.
+// The bits that determine the window of an epoch with this tip (b in section 8): the usual ones
+// at its height rounded down to a multiple of 2016, or at the anchor if that is higher.
 uint32_t header_chain_plain_bits(const struct header_chain *chain, const struct header_node *node);
 
 #endif

@@ -64,8 +64,8 @@ static const struct key_row rows[] = {
      "smallest planned payout, in satoshi"},
     {"genesis_time", KEY_NUMBER, FIELD(genesis_time), "", 0, UINT32_MAX, "0 to 4294967295",
      "time of link 0, in seconds since 1970"},
-    {"anchor_height", KEY_HEIGHT, FIELD(anchor_height), "", 0, UINT32_MAX,
-     "0 or a multiple of 2016", "height of the anchor header"},
+    {"anchor_height", KEY_HEIGHT, FIELD(anchor_height), "", 0, UINT32_MAX, nullptr,
+     "height of the anchor header"},
     {"anchor_prev_time", KEY_NUMBER, FIELD(anchor_prev_time), "0", 0, UINT32_MAX, nullptr,
      "time of the header before the anchor"},
     {"anchor_header", KEY_HEADER, FIELD(anchor_header), "", 0, 0,
@@ -90,6 +90,9 @@ static struct key_range range_of(const struct key_row *row)
         snprintf(range.text, size, "%s", chain_names_of(CHAINS_ALL).text);
     else if (row->kind == KEY_AUX)
         snprintf(range.text, size, NO_AUX_CHAIN ", %s", chain_names_of(CHAINS_AUX).text);
+    else if (row->kind == KEY_HEIGHT)
+        snprintf(range.text, size, "0 or a multiple of %d, except on %s", ANCHOR_PERIOD,
+                 chain_names_of(CHAINS_ANY_ANCHOR).text);
     else
         snprintf(range.text, size, "0, except on %s above height 0",
                  chain_names_of(CHAINS_REACHING_BEFORE).text);
@@ -212,10 +215,13 @@ static bool check_header(const struct key_row *row, const uint8_t bytes[HEADER_S
         header.bits);
 }
 
-static bool check_number(const struct key_row *row, uint64_t value, struct pool_error *error)
+// A file may name its chain after the anchor's height. pool_finish then checks the height again.
+static bool check_number(const struct key_row *row, const struct pool *pool, uint64_t value,
+                         struct pool_error *error)
 {
-    if (value < row->min || value > row->max ||
-        (row->kind == KEY_HEIGHT && value % ANCHOR_PERIOD != 0))
+    bool needs_period =
+        row->kind == KEY_HEIGHT && pool->chain != nullptr && !pool->chain->allows_any_anchor;
+    if (value < row->min || value > row->max || (needs_period && value % ANCHOR_PERIOD != 0))
         return fail(error, row->name, "%llu is out of range; valid: %s", (unsigned long long)value,
                     range_of(row).text);
     return true;
@@ -227,7 +233,7 @@ static bool row_check(const struct key_row *row, const struct pool *pool, struct
     switch (row->kind) {
     case KEY_NUMBER:
     case KEY_HEIGHT:
-        return check_number(row, number_get(row, pool), error);
+        return check_number(row, pool, number_get(row, pool), error);
     case KEY_BITS:
         return check_bits(row, (uint32_t)number_get(row, pool), error);
     case KEY_NAME:
@@ -275,7 +281,7 @@ static bool set_number(const struct key_row *row, const char *text, struct pool 
         return fail(error, row->name, "'%.32s' is not a valid value; valid: %s", text,
                     range_of(row).text);
     // Check before the value is narrowed to the field's width.
-    if (row->kind != KEY_BITS && !check_number(row, value, error))
+    if (row->kind != KEY_BITS && !check_number(row, pool, value, error))
         return false;
     number_put(row, pool, value);
     return true;
@@ -368,8 +374,8 @@ static bool check_chain(const struct pool *pool, struct pool_error *error)
         return fail(error, "chain", "%s needs version = %u", chain->name, chain->pool_version_min);
     if (pool->anchor_height < chain->anchor_height_min)
         return fail(error, "anchor_height",
-                    "%u is from before today's rules of %s; valid: a multiple of %d from %u on",
-                    pool->anchor_height, chain->name, ANCHOR_PERIOD, chain->anchor_height_min);
+                    "%u is from before today's rules of %s; the lowest valid height is %u",
+                    pool->anchor_height, chain->name, chain->anchor_height_min);
     bool has_prev_time = chain->retarget_reaches_before && pool->anchor_height > 0;
     return pool->anchor_prev_time == 0 || has_prev_time ||
            fail(error, "anchor_prev_time", "%u, but it must be %s", pool->anchor_prev_time,

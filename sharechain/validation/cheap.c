@@ -176,7 +176,7 @@ static bool is_worth_keeping(const struct sharechain *chain, const struct copy *
     struct header header = header_decode(copy->share->header);
     // A block of testnet4's minimum difficulty proves no work.
     if (target_bits_are_met(&copy->pow, header.bits) &&
-        (chain->pool->chain->bits_rule != BITS_RETARGET_TESTNET4 ||
+        (!chain->pool->chain->has_easy_blocks ||
          target_bits_are_met(&copy->pow, header_chain_plain_bits(chain->headers, prev))))
         return true;
     bool is_link = target_bits_are_met(&copy->pow, bits);

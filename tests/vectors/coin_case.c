@@ -58,7 +58,7 @@ static bool read_line(const struct vector_case *c, struct line *line)
         !vector_read_i64(c, c->inputs, "spacing", &line->spacing) ||
         !vector_read_u32(c, c->inputs, "n", &line->count))
         return false;
-    if (pool->anchor_height % 2016 != 0)
+    if (pool->anchor_height % 2016 != 0 && !pool->chain->allows_any_anchor)
         vector_malformed(c, "anchor_height", "it begins no period");
     // The version decides the first median times, and these decide U.
     if (pool->version < pool->chain->pool_version_min)

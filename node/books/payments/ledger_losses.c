@@ -140,11 +140,11 @@ static bool has_waited(const struct loss_pass *pass, const struct ledger_block *
            has_passed(pass, pass->tracker->began_at, ms);
 }
 
-// On testnet4, anyone can make a block of the lowest difficulty by dating it ahead. Daemons hold
-// such blocks back, and most of them are replaced.
-static bool has_cheap_blocks(const struct loss_pass *pass)
+// Anyone can make an easy block by dating it ahead. Daemons hold such blocks back, and many of them
+// are replaced.
+static bool has_easy_blocks(const struct loss_pass *pass)
 {
-    return sharechain_pool(pass->ledger->chain)->chain->bits_rule == BITS_RETARGET_TESTNET4;
+    return sharechain_pool(pass->ledger->chain)->chain->has_easy_blocks;
 }
 
 // The finder adds the header of its own block, so only a header on top of it is evidence.
@@ -245,7 +245,7 @@ static void read_reports(const struct loss_pass *pass)
         if (block == nullptr)
             continue;
         block->loss.signs |= report->is_rejected ? SIGN_REJECTED : SIGN_TAKEN;
-        if (report->is_handed && !has_cheap_blocks(pass))
+        if (report->is_handed && !has_easy_blocks(pass))
             block->loss.signs |= SIGN_HANDED;
         if (report->is_rejected && block->loss.reason[0] == '\0')
             snprintf(block->loss.reason, sizeof(block->loss.reason), "%s", report->reason);
@@ -308,7 +308,7 @@ static bool is_dated_late(const struct loss_pass *pass, const struct ledger_bloc
     // An auxiliary header is as old as its template, so a race that the node has seen counts more.
     if (header == nullptr && is_of_own_template(block) && !has_sign(block, SIGN_CONTESTED))
         rival_time = block->loss.rival_time;
-    return rival_time != 0 && !has_cheap_blocks(pass) &&
+    return rival_time != 0 && !has_easy_blocks(pass) &&
            mined_at(pass, block) - rival_time >
                (is_of_own_template(block) ? STALE_FIND_S : STALE_HEADER_S);
 }
@@ -539,8 +539,8 @@ static bool follow_witness(const struct loss_pass *pass, const struct ledger_sig
         tip.id = pass->best->id;
         tip.height = pass->best->height;
     } else {
-        uint32_t lowest_bits = sharechain_pool(pass->ledger->chain)->chain->bits_limit;
-        bool is_cheap = has_cheap_blocks(pass) && block_template->bits == lowest_bits;
+        bool is_cheap =
+            chain_bits_are_easy(sharechain_pool(pass->ledger->chain)->chain, block_template->bits);
         tip.id = block_template->prev;
         tip.height = block_template->height - 1;
         tip.bits = is_cheap ? 0 : block_template->bits;

@@ -82,7 +82,8 @@ const struct command command_table[] = {
          "Runs until you press Ctrl-C or send SIGTERM. The node then asks miners to reconnect, "
          "writes all data to disk and exits; a second signal ends it at once. SIGHUP reloads the "
          "configuration, as \"shoal reload\" does. The log goes to standard error.\n\nThe public "
-         "pools are bitcoin, bitcoincash, litecoin and testnet4. Without --daemon, shoal looks for "
+         "pools are bitcoin, bitcoincash, litecoin, testnet4 and chipnet. Without --daemon, shoal "
+         "looks for "
          "a full node on this machine.\n\nAny other pool needs its invitation, or its pool file "
          "and a running node (--seed). The first node of a new pool takes --first-node instead of "
          "--seed.",

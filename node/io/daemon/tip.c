@@ -30,9 +30,9 @@ enum tip_watch tip_choose_watch(const struct backend *backend)
     // the request that follows the poll.
     bool can_longpoll = daemon->has_longpoll && !coin_daemon_is_slow(daemon) &&
                         (backend->templates.has_seen_block || daemon->wait == WAIT_MISSING);
-    // Blocks of testnet4 differ in work, so a new tip can have the height of the one it replaces.
-    bool prefers_wait = backend->events.tip_changed != nullptr &&
-                        backend->config.params->bits_rule != BITS_RETARGET_TESTNET4;
+    // An easy block has less work than its rival, which can thus replace it at the same height.
+    bool prefers_wait =
+        backend->events.tip_changed != nullptr && !backend->config.params->has_easy_blocks;
     if (daemon->wait == WAIT_USABLE && (prefers_wait || !can_longpoll))
         return TIP_WAIT;
     return can_longpoll ? TIP_LONGPOLL : TIP_POLL;

@@ -6,8 +6,14 @@ from typing import NamedTuple
 from basics import LIMIT, Fields, compact, expand, number, require, sha256d, work
 
 PERIOD = 2016
-FAST_TIME = 1810382400  # T
-FAST_CHAINS = ("bitcoincash", "bitcoincash-regtest")
+FAST_TIME = 1810382400  # T of the main network
+FAST_TIMES = {"bitcoincash": FAST_TIME, "bitcoincash-regtest": FAST_TIME, "chipnet": 1794744000}
+EASY_CHAINS = ("testnet4", "chipnet")
+# The constants t0, h0, half-life and bits of ASERT.
+SCHEDULES = {
+    "bitcoincash": (1605447844, 661646, 172800, 0x1804DAFE),
+    "chipnet": (1605451779, 16843, 3600, 0x1D00FFFF),
+}
 
 
 class Chain(NamedTuple):
@@ -36,6 +42,7 @@ CHAINS = {
     "litecoin": Chain(17, True, 840000, 150, 0x1E0FFFFF, "litecoin"),
     "litecoin-regtest": Chain(20, True, 150, 150, 0x207FFFFF, "constant"),
     "bitcoincash": Chain(33, False, 210000, 600, 0x1D00FFFF, "asert", "bitcoincash", 663264),
+    "chipnet": Chain(34, False, 210000, 600, 0x1D00FFFF, "asert", "bchtest", 116928),
     "bitcoincash-regtest": Chain(36, False, 150, 600, 0x207FFFFF, "constant", "bchreg"),
     "devchain": Chain(64, False, 210000, 600, 0, "anchor"),
     "devchain-scrypt": Chain(80, True, 210000, 600, 0, "anchor"),
@@ -72,7 +79,7 @@ class Header:
     """A good header. The anchor has no parent and no chain work."""
 
     median_from = 0  # of the anchor: headers below this height have the median time 0
-    can_be_fast = False  # of the anchor
+    fast_time = 0  # of the anchor: T, or 0 on a chain without fast blocks
 
     def __init__(
         self,
@@ -91,7 +98,7 @@ class Header:
         self.k: int = parent.child_k if parent and not self.stays_slow else 1
         self.ticks: int = parent.ticks + 600 // self.k if parent else 600 * height
         self.level = level_of(self.ticks)
-        is_due = parent and self.anchor.can_be_fast and self.median_time >= FAST_TIME
+        is_due = parent and 0 < self.anchor.fast_time <= self.median_time
         self.child_k: int = 10 if is_due and not self.stays_slow else self.k
 
     @property
@@ -123,7 +130,7 @@ class Header:
 
 def make_anchor(pool: Fields, identity: bytes, time: int, bits: int) -> Header:
     anchor = Header(identity, time, bits, None, pool["anchor_height"])
-    anchor.can_be_fast = pool["chain"] in FAST_CHAINS
+    anchor.fast_time = FAST_TIMES.get(pool["chain"], 0)
     if pool["version"] >= 3 and anchor.height > 0:
         anchor.median_from = anchor.height + 10
     return anchor
@@ -158,12 +165,19 @@ def factor_of(x: int) -> int:
     return 65536 + ((195766423245049 * f + 971821376 * f**2 + 5127 * f**3 + 2**47) >> 48)
 
 
-def asert(parent: Header, k: int) -> int:
-    n = (parent.time - 1605447844 - (parent.ticks - 600 * 661646)) * 65536
-    x = n // 172800 if n >= 0 else -(-n // 172800)
-    product, shift = expand(0x1804DAFE) * factor_of(x), (x >> 16) - 16
+def asert(chain: str, parent: Header, k: int) -> int:
+    start, height, half_life, bits = SCHEDULES[chain]
+    n = (parent.time - start - (parent.ticks - 600 * height)) * 65536
+    x = n // half_life if n >= 0 else -(-n // half_life)
+    product, shift = expand(bits) * factor_of(x), (x >> 16) - 16
     target = product << shift if shift >= 0 else product >> -shift
     return compact(min(max(target * k, 1), expand(0x1D00FFFF)))
+
+
+def paced_bits(chain: str, parent: Header, k: int, time: int) -> int:
+    """The bits of a child with this k and time, on a chain with ASERT."""
+    is_easy = chain in EASY_CHAINS and time - parent.time > 1200 // k
+    return CHAINS[chain].limit if is_easy else asert(chain, parent, k)
 
 
 def required_bits(pool: Fields, parent: Header, time: int) -> int:
@@ -174,7 +188,7 @@ def required_bits(pool: Fields, parent: Header, time: int) -> int:
     if row.rule == "anchor":
         return parent.anchor.bits
     if row.rule == "asert":
-        return asert(parent, parent.child_k)
+        return paced_bits(pool["chain"], parent, parent.child_k, time)
     if (parent.height + 1) % PERIOD == 0:
         return period_bits(pool, parent)
     if row.rule == "testnet4":
@@ -189,7 +203,8 @@ def child_of(pool: Fields, parent: Header, identity: bytes, time: int, bits: int
     """None unless time and bits are allowed. Only the child of U may have the old rule's bits."""
     is_required = bits == required_bits(pool, parent, time)
     has_choice = CHAINS[pool["chain"]].rule == "asert" and parent.k < parent.child_k
-    if time <= parent.median_time or not (is_required or (has_choice and bits == asert(parent, 1))):
+    is_slow = has_choice and bits == paced_bits(pool["chain"], parent, 1, time)
+    if time <= parent.median_time or not (is_required or is_slow):
         return None
     return Header(identity, time, bits, parent, parent.height + 1, not is_required)
 
@@ -203,7 +218,10 @@ def plain_bits(chain: str, header: Header) -> int:
     """The bits b of section 8, without minimum-difficulty exceptions."""
     if CHAINS[chain].rule == "constant":
         return CHAINS[chain].limit
-    return period_start(header).bits
+    first = period_start(header)
+    if chain == "chipnet" and first.bits == CHAINS[chain].limit:
+        return asert(chain, first.parent or first, first.k)
+    return first.bits
 
 
 class HeaderStore:

@@ -4,7 +4,7 @@ from random import Random
 
 import skeleton
 from basics import Fields, Outputs, compact, sha256d, u
-from coin import AUX_CHAINS, FAST_TIME, asert, child_of, make_anchor
+from coin import AUX_CHAINS, FAST_TIME, FAST_TIMES, child_of, make_anchor, paced_bits
 from judge_objects import codec_of, describe_aux_work, hexes, pool_of
 from objects import (
     AUX_MAGIC,
@@ -184,14 +184,31 @@ def make_fast_header_bits(random: Random) -> Fields:
     return case | {"given_bits": draw_other_rule(random, case)}
 
 
+def make_chipnet_header_bits(random: Random) -> Fields:
+    """Headers around T and around a multiple of 2016, many of them at the mark of easy blocks."""
+    height, count = 2016 * 165 - random.randint(0, 50), random.randint(15, 60)
+    start = time = FAST_TIMES["chipnet"] - random.randint(0, 12000)
+    times = {}
+    for i in range(1, count + 1):
+        time += random.choice((-20, 1, 60, 120, 121, 600, 1200, 1201))
+        times[str(height + i)] = time
+    bits = random.choice(("1d00ffff", "1a21bfde"))
+    anchor = {"anchor_height": height, "anchor_time": start, "anchor_bits": bits}
+    line = {"anchor_prev_time": 0, "spacing": 600, "n": count, "times": times}
+    asked = {"ask_times": [time + late for late in (120, 121, 1200, 1201)]}
+    case = {"kind": "headers", "chain": "chipnet", "expect": {"bits": dict.fromkeys(times)}}
+    case |= anchor | line | asked
+    return case | {"given_bits": draw_other_rule(random, case)}
+
+
 def draw_other_rule(random: Random, case: Fields) -> dict[str, str]:
     """Often the old rule's bits for the child of U; seldom either rule's bits for any header."""
     last = make_anchor(case | {"version": 3}, b"", case["anchor_time"], 0x1804DAFE)
     given = {}
     for height, time in case["times"].items():
-        bits = asert(last, last.child_k)
+        bits = paced_bits(case["chain"], last, last.child_k, time)
         if random.random() < (0.5 if last.k < last.child_k else 0.01):
-            bits = asert(last, 11 - last.child_k)
+            bits = paced_bits(case["chain"], last, 11 - last.child_k, time)
             given[height] = f"{bits:08x}"
         child = child_of(case, last, b"", time, bits)
         if child is None:
@@ -202,8 +219,8 @@ def draw_other_rule(random: Random, case: Fields) -> dict[str, str]:
 
 def make_header_bits(random: Random, version: int) -> Fields:
     """ASERT after a header that is seconds to decades off its schedule. No version changes it."""
-    if random.random() < 0.3:
-        return make_fast_header_bits(random)
+    if random.random() < 0.6:
+        return random.choice((make_fast_header_bits, make_chipnet_header_bits))(random)
     height = 2016 * random.randint(329, random.choice((600, 2000, 2**20)))
     late = random.choice((1, -1)) * random.getrandbits(random.randint(1, 31))
     time = min(max(1605447844 + 600 * (height - 661646) + late, 0), U32_MAX)

@@ -84,7 +84,7 @@ def make_pool(texts: dict[str, str]) -> Fields:
     chain, aux_chain = CHAINS[pool["chain"]], AUX_CHAINS[pool["aux_chain"]]
     is_litecoin = pool["chain"] == "litecoin" and pool["anchor_height"] > 0
     require(expand_own(pool["easiest_bits"]) <= 2**255, "easiest_bits")
-    require(pool["anchor_height"] % 2016 == 0, "anchor_height")
+    require(pool["anchor_height"] % 2016 == 0 or pool["chain"] == "chipnet", "anchor_height")
     require(pool["anchor_height"] >= chain.anchor_least, "anchor_height")
     require(pool["version"] >= 3 or not chain.prefix, "a chain of version 3")
     require(pool["anchor_prev_time"] == 0 or is_litecoin, "anchor_prev_time")

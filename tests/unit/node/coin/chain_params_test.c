@@ -12,8 +12,9 @@ UNIT_TEST(rows_are_found_by_their_names_and_codes)
         unsigned code;
     } chains[] = {{"bitcoin", 1},          {"testnet4", 2},          {"regtest", 4},
                   {"litecoin", 17},        {"litecoin-regtest", 20}, {"devchain", 64},
-                  {"devchain-scrypt", 80}, {"bitcoincash", 33},      {"bitcoincash-regtest", 36}};
-    for (size_t i = 0; i < 9; i++) {
+                  {"devchain-scrypt", 80}, {"bitcoincash", 33},      {"bitcoincash-regtest", 36},
+                  {"chipnet", 34}};
+    for (size_t i = 0; i < 10; i++) {
         const struct chain_params *row = chain_params_row(i);
         assert_non_null(row);
         assert_string_equal(row->name, chains[i].name);
@@ -21,7 +22,7 @@ UNIT_TEST(rows_are_found_by_their_names_and_codes)
         assert_ptr_equal(chain_params_by_name(chains[i].name), row);
         assert_ptr_equal(chain_params_by_code(chains[i].code), row);
     }
-    assert_null(chain_params_row(9));
+    assert_null(chain_params_row(10));
 }
 
 UNIT_TEST(unknown_names_and_codes_find_nothing)

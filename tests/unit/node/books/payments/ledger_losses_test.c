@@ -171,7 +171,7 @@ UNIT_TEST(lowest_difficulty_of_testnet4_proves_no_fault, set_up, tear_down)
     chain.bits_limit = BITS;
     test->pool.chain = &chain;
     assert_int_equal(hand_over_late(test, 10, chain.bits_limit), LOSS_STALE);
-    chain.bits_rule = BITS_RETARGET_TESTNET4;
+    chain.has_easy_blocks = true;
     assert_int_equal(hand_over_late(test, 20, chain.bits_limit), LOSS_RACE);
     assert_int_equal(hand_over_late(test, 30, 0x1c00ffff), LOSS_STALE);
 }

@@ -258,7 +258,7 @@ LOSS_TEST(find_is_stale_five_minutes_after_the_date_of_its_rival_except_on_testn
     assert_int_equal(judge_after_rival(watch, 300), LOSS_UNKNOWN);
     assert_int_equal(judge_after_rival(watch, 301), LOSS_STALE);
     chain = *watch->test->pool.chain;
-    chain.bits_rule = BITS_RETARGET_TESTNET4;
+    chain.has_easy_blocks = true;
     watch->test->pool.chain = &chain;
     assert_int_equal(judge_after_rival(watch, 301), LOSS_UNKNOWN);
 }
@@ -635,7 +635,7 @@ LOSS_TEST(lowest_difficulty_proves_work_except_on_testnet4)
     watch->test->pool.chain = &chain;
     add_from_peer(watch, 0);
     assert_int_equal(by_daemon(watch, 0, 10, RIVAL), LOSS_UNKNOWN);
-    chain.bits_rule = BITS_RETARGET_TESTNET4;
+    chain.has_easy_blocks = true;
     reopen(watch->test);
     watch->facts.id.bytes[1]++;
     add_from_peer(watch, 0);

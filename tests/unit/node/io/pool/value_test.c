@@ -44,6 +44,7 @@ UNIT_TEST(ids_of_the_built_in_pools_never_change)
     assert_id("bitcoin", "9da64cfc54c4ad0e659524411c226ed1d3d81ea07e9c28638601a5ae7a04908b");
     assert_id("litecoin", LITECOIN_ID);
     assert_id("testnet4", "a545a8633d0de046925f88d333822624ee1d6d0162b061f7430b993e253007a7");
+    assert_id("chipnet", "eb95afa2042dea9f76aa45139124377c9d71bdf89ce77abf3689dba902fa4088");
     assert_id("regtest", "f82d8fe9f2f05c6cbb5d3ade32f84561fc37d8a1e8fa12e747b121fbfbfc167c");
     assert_id("litecoin-regtest",
               "77e9a4557206fa900e2bc1e9d0df90f9f4160cdb1a020c1b0dd26639e1464988");

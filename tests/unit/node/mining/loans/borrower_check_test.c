@@ -141,7 +141,8 @@ UNIT_TEST(prev_with_less_work_is_behind_and_at_last_unusable, set_up, tear_down)
 
 static void use_testnet4_rules(struct headers *headers)
 {
-    headers->params.bits_rule = BITS_RETARGET_TESTNET4;
+    headers->params.bits_rule = BITS_RETARGET_BIP94;
+    headers->params.has_easy_blocks = true;
     headers->params.bits_limit = EASY_BITS;
 }
 
