@@ -327,6 +327,8 @@ static const struct chain_params chains[] = {
         .has_sorted_txs = true,
         .daemon_size_option = "blockmaxsize=2000000", // the daemon warns of a larger value
         BITCOIN_CASH_NODE,
+        .daemon_disk_gb = 1,
+        .daemon_download_gb = 1,
         .daemon_folder = "chipnet",
         .daemon_rpc_option = "server=1",
         // Release 29.2.0 lacks the fast blocks.

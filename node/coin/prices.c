@@ -6,6 +6,7 @@
 #include "node/base/text/currency.h"
 #include "node/base/text/price_heading.h"
 #include "node/coin/chain_names.h"
+#include "node/coin/test_networks.h"
 
 #define COUNT(array)  (sizeof(array) / sizeof((array)[0]))
 #define JOINERS       " -_/\u00a0" // between the words of a name or of a pair
@@ -51,8 +52,8 @@ static bool is_of_one_family(const struct chain_params *a, const struct chain_pa
            chain_params_is_aux(a) == chain_params_is_aux(b);
 }
 
-// True if `chain` uses the prices of the main network `real`. A test network uses those of the
-// chain in its name, or else those of any chain that is mined in the same way.
+// True if `chain` uses the prices of the main network `real`. A local test network uses those of
+// the chain in its name, or else those of any chain that is mined in the same way.
 static bool stands_for(const struct chain_params *chain, const struct chain_params *real)
 {
     for (unsigned number = 0; number < COINS_RECORDED_MAX; number++) {
@@ -246,6 +247,10 @@ bool coin_prices_read(struct prices *prices, const struct coin_prices_input *inp
     struct mentions found = {.other = nullptr};
     if (!prices_read(prices, input->text, error))
         return false;
+    if (!chain_has_price(input->chains[input->coin])) {
+        *prices = (struct prices){.items = prices->items, .count = prices->count, .is_void = true};
+        return true;
+    }
     list_names(input, &names);
     find_in_table(&names, input->text, &found);
     if (found.other != nullptr)

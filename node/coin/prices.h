@@ -17,7 +17,7 @@ struct coin_prices_input {
     enum coin coin;
 };
 
-// As prices_read, and sets the currency. Also fails for the prices of another coin.
+// As prices_read, and sets `currency` and `is_void`. Also fails for the prices of another coin.
 bool coin_prices_read(struct prices *prices, const struct coin_prices_input *input,
                       struct error *error);
 

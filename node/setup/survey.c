@@ -1,9 +1,11 @@
 #include "node/setup/survey.h"
 #include <stdio.h>
+#include <string.h>
 #include "node/api/settings/ports.h"
 #include "node/base/addresses/url.h"
 #include "node/coin/chain_names.h"
 #include "node/coin/pow/target.h"
+#include "node/coin/test_networks.h"
 #include "node/config/table.h"
 #include "node/config/values/invitation_text.h"
 #include "node/config/values/proxy_url.h"
@@ -143,8 +145,11 @@ static double estimate_block_work(const struct pool *pool, struct wall_time now)
 static void write_public_coin(struct json_writer *writer, const struct pool *pool,
                               struct wall_time now)
 {
+    const struct chain_params *real = chain_real_network(pool->chain);
     json_begin_object(writer, pool->name);
     json_write_text(writer, "title", pool->chain->title);
+    json_write_text(writer, "real_title", real == nullptr ? nullptr : real->title);
+    json_write_u64(writer, "download_gb", pool->chain->daemon_download_gb);
     json_write_text(writer, "algorithm", pow_algorithm(pool->chain->pow)->name);
     json_write_double(writer, "block_work", estimate_block_work(pool, now));
     json_write_u64(writer, "port", pool->chain->rpc_port);
@@ -202,6 +207,23 @@ static void write_configured(struct json_writer *writer, const struct config *co
     setup_survey_write_daemon(writer, "daemon", &found);
 }
 
+// Chains with one port can keep their cookie files in different folders, as testnet4 and chipnet
+// do.
+static void try_other_folders(const struct chain_params *usual, const char *data,
+                              struct trial_daemon *found)
+{
+    const struct chain_params *row;
+    struct trial_daemon other;
+    for (size_t i = 0; !found->state.is_accepted && (row = chain_params_row(i)) != nullptr; i++) {
+        if (row->rpc_port == usual->rpc_port && row->daemon_folder != nullptr &&
+            usual->daemon_folder != nullptr &&
+            strcmp(row->daemon_folder, usual->daemon_folder) != 0 &&
+            trial_daemon_find(row, data, &other) && other.state.is_accepted &&
+            trial_daemon_is_usual(data, other.url, other.cookie))
+            *found = other;
+    }
+}
+
 // Several chains may have this port and these cookie files, so the daemon's answers decide.
 static void write_found_at_port(struct json_writer *writer, const struct chain_params *usual,
                                 const char *data)
@@ -209,6 +231,7 @@ static void write_found_at_port(struct json_writer *writer, const struct chain_p
     struct trial_daemon found;
     if (!trial_daemon_find(usual, data, &found))
         return;
+    try_other_folders(usual, data, &found);
     const struct trial_daemon place = found;
     const struct pool_daemon daemon = {.url = place.url, .cookie_file = place.cookie};
     if (found.state.is_accepted && !trial_daemon_detect(&daemon, &found))

@@ -141,7 +141,7 @@ async function judgeRepair(machine) {
     const [, commands] = /## My full node keeps stopping\n.*?```sh\n(.*?)```/s
         .exec(readFileSync(join(TOP, 'docs/help/troubleshooting.md'), 'utf8'));
     const inFolders = (...names) => names.flatMap((name) =>
-        [`${machine.data}/${name}`, `${machine.data}/testnet4/${name}`]);
+        ['', 'testnet4/', 'chipnet/'].map((network) => `${machine.data}/${network}${name}`));
     const wallets = inFolders('wallet.dat', 'database/log.1', 'wallets/blocks/wallet.dat');
     const files = [...wallets, ...inFolders('blocks/index/LOG', 'chainstate/LOG', 'indexes/a/LOG')];
     const [starts, loaded] = [machine.read('starts'), machine.read('loaded')];
@@ -151,6 +151,17 @@ async function judgeRepair(machine) {
                files.filter((name) => machine.read(name) !== null).join(), wallets.join());
     check(`${machine.daemon.product}: it restarts with its configuration`,
           machine.read('starts') === `${starts}\n` && machine.read('loaded') === loaded);
+}
+
+// Bitcoin Cash Node ignores an rpcport without the prefix of its test network.
+async function judgeSparePortOfChipnet() {
+    const machine = new Machine({ ...DAEMONS[0], coin: 'chipnet', usual_port: 48332,
+                                  spare_port: 48432, configuration_section: 'chip' });
+    machine.write('listening', 'LISTEN 127.0.0.1:48332 \n');
+    await machine.run(web.serviceCommands({ ...machine.daemon,
+                                            configuration: `chipnet=1\n${loginOf('1')}\n` }));
+    checkEqual('beside testnet4, chipnet gets its own port', machine.read('loaded'),
+               `${loginOf('1')}\nchipnet=1\nlisten=0\nchip.rpcport=48432\n`);
 }
 
 function judgeAdvice() {
@@ -174,5 +185,6 @@ await script('full_node_commands', async () => {
         await judgePastes(machine);
         await judgeRepair(machine);
     }
+    await judgeSparePortOfChipnet();
     judgeAdvice();
 });

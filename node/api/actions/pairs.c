@@ -25,7 +25,8 @@ static bool read_pair(struct operation *operation, struct payee *pair)
 {
     const struct document_sources *sources = operation->actions->sources;
     enum coin own, aux;
-    if (!document_coins_find_aux(sources, &aux) || !document_coins_find_other(sources, aux, &own))
+    if (!document_coins_find_aux(sources, nullptr, &aux) ||
+        !document_coins_find_other(sources, aux, &own))
         return api_problem_set(&operation->task.change.problem, 409, nullptr,
                                "Neither this pool nor an earlier one has an auxiliary chain.");
     return read_address(operation, COIN_OWN, own, &pair->payout) &&

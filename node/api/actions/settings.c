@@ -263,6 +263,9 @@ static const struct api_parameter pool_parameters[] = {
     TEXT("seeds", "Seeds, separated by blanks or commas."),
     JOINING,
     TRUST,
+    TEXT("address", "Your payout address. It is only checked: it must be valid in the new pool."),
+    {"place", API_WORD, .words = "url none",
+     .meaning = "`none`: no full node of the new pool yet; it turns on borrow-templates."},
     LOGIN};
 static const struct api_parameter seeds_parameters[] = {
     MODE,

@@ -8,8 +8,10 @@
 #include "node/api/settings/daemon.h"
 #include "node/base/memory.h"
 #include "node/coin/chain_names.h"
+#include "node/coin/test_networks.h"
 #include "node/io/daemon/local.h"
 #include "node/io/daemon/own_login.h"
+#include "node/io/daemon/program.h"
 #include "node/io/pool/earlier.h"
 #include "node/mining/trial/daemon.h"
 #include "sharechain/pool/built_in.h"
@@ -31,8 +33,9 @@ struct settings_view {
 
 struct settings_daemon_row {
     const char *coin, *program, *url, *user, *cookie;
-    const char *product, *product_url, *namesake, *problem;
+    const char *product, *product_url, *namesake, *problem, *section;
     char configuration[2 * CONFIG_TEXT_SIZE], file[3 * LOCAL_WORD_SIZE];
+    char preview[PROGRAM_VERSION_SIZE];
     uint16_t port, spare_port, disk_gb, download_gb;
     bool has_password, is_sought;
     size_t count;
@@ -56,18 +59,24 @@ static const struct column daemon_columns[] = {
     COLUMN("product", settings_daemon_row, product, TEXT, "Such as `Bitcoin Cash Node`."),
     COLUMN("product_url", settings_daemon_row, product_url, TEXT, "The page with its downloads.",
            .null = IF_ZERO),
+    COLUMN("preview", settings_daemon_row, preview, TEXT,
+           "On a test network that has new rules early: the first version with them, which may be "
+           "a preview.",
+           .null = IF_ZERO),
     COLUMN("namesake", settings_daemon_row, namesake, TEXT,
            "A product of another coin with the same program name, folder and ports.",
            .null = IF_ZERO),
     COLUMN("disk_gb", settings_daemon_row, disk_gb, COUNT,
-           "Free disk to plan for, pruned; 0 on test chains."),
+           "Free disk to plan for, pruned; 0: not known."),
     COLUMN("download_gb", settings_daemon_row, download_gb, COUNT,
-           "Size of its first download, even if pruned; 0 on test chains."),
+           "Size of its first download, even if pruned; 0: not known."),
     COLUMN("configuration", settings_daemon_row, configuration, TEXT,
            "For a new full node on the node's machine. It has a hash of the node's password.",
            .null = IF_ZERO),
     COLUMN("configuration_file", settings_daemon_row, file, TEXT, "Its usual path.",
            .null = IF_ZERO),
+    COLUMN("configuration_section", settings_daemon_row, section, TEXT,
+           "On a test network, the section of that file in which rpcport counts.", .null = IF_ZERO),
     COLUMN("configuration_problem", settings_daemon_row, problem, TEXT,
            "Why `configuration` is null although the program needs one.", .null = IF_ZERO),
 };
@@ -80,6 +89,7 @@ static void fill_configuration(const struct settings_view *view, const struct ch
     char word[LOCAL_WORD_SIZE];
     local_coin_word(chain, word);
     snprintf(row->file, sizeof(row->file), "~/.%s/%s.conf", word, word);
+    row->section = chain_is_test(chain) ? chain->rpc_chain_names[0] : nullptr;
     row->problem = view->files->login_problem.text;
     struct buffer out = buffer_init_fixed(row->configuration, sizeof(row->configuration) - 1);
     if (!error_is_set(&view->files->login_problem))
@@ -105,6 +115,8 @@ static void put_daemon(struct sink *sink, const struct settings_view *view,
                                       .has_password = login.password[0] != '\0',
                                       .cookie = login.user[0] == '\0' ? daemons->cookie : "",
                                       .count = daemons->urls.count};
+    if (chain_is_test(chain) && chain->daemon_version_rules != 0)
+        program_write_version(chain, chain->daemon_version_rules, row.preview);
     row.is_sought = daemons->urls.count == 0;
     if (chain->daemon_rpc_option != nullptr)
         fill_configuration(view, chain, &row);

@@ -2,6 +2,7 @@
 #include <string.h>
 #include <strings.h>
 #include "node/coin/address_typed.h"
+#include "node/coin/test_networks.h"
 
 bool document_coins_has(const struct document_sources *sources, enum coin coin)
 {
@@ -13,13 +14,43 @@ bool document_coins_is_aux(const struct document_sources *sources, enum coin coi
     return chain_params_is_aux(document_chain_params(sources, coin));
 }
 
-bool document_coins_find_aux(const struct document_sources *sources, enum coin *aux)
+bool document_coins_find_aux(const struct document_sources *sources,
+                             const struct document_coins *coins, enum coin *aux)
 {
     for (*aux = COIN_AUX; *aux < COINS_RECORDED_MAX; ++*aux) {
-        if (document_coins_has(sources, *aux) && document_coins_is_aux(sources, *aux))
+        if ((coins == nullptr ? document_coins_has(sources, *aux) : coins->has[*aux]) &&
+            document_coins_is_aux(sources, *aux))
             return true;
     }
     return false;
+}
+
+static bool is_real(const struct document_sources *sources, enum coin coin)
+{
+    return document_coins_has(sources, coin) &&
+           !chain_is_test(document_chain_params(sources, coin));
+}
+
+bool document_coins_read_all(const struct document_sources *sources, struct document_call *call,
+                             struct document_coins *coins)
+{
+    enum coin named;
+    bool has_real = false;
+    *coins = (struct document_coins){};
+    if (document_value(call, "chain")->is_given) {
+        if (!document_coins_read(sources, call, &named))
+            return false;
+        coins->has[named] = true;
+        return true;
+    }
+    for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++)
+        has_real |= is_real(sources, coin);
+    for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
+        coins->has[coin] = has_real ? is_real(sources, coin) : document_coins_has(sources, coin);
+        if (!coins->has[coin] && document_coins_has(sources, coin))
+            coins->left_out = document_chain_params(sources, coin)->name;
+    }
+    return true;
 }
 
 bool document_coins_read(const struct document_sources *sources, struct document_call *call,
@@ -117,8 +148,7 @@ bool document_coins_find_other(const struct document_sources *sources, enum coin
         const struct chain_params *candidate = document_chain_params(sources, *other);
         if (document_coins_has(sources, *other) &&
             chain_params_is_aux(candidate) != chain_params_is_aux(chain) &&
-            candidate->pow == chain->pow &&
-            (candidate->coin == nullptr) == (chain->coin == nullptr))
+            candidate->pow == chain->pow && chain_is_test(candidate) == chain_is_test(chain))
             return true;
     }
     return false;

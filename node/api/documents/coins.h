@@ -11,6 +11,16 @@
     .meaning = "Instead of `coin`: a chain of the pool or of `pool.earlier_chains` in the status."
 // clang-format on
 
+// The coins of a file that is about no single address.
+struct document_coins {
+    bool has[COINS_RECORDED_MAX];
+    const char *left_out; // name of one of the test networks that it leaves out; nullptr: none
+};
+
+// Chooses the coin of PARAMETER_RECORDED_CHAIN, or else all recorded coins. Test coins never join
+// real ones: if the records have both, only the real ones are chosen. False if the call has failed.
+bool document_coins_read_all(const struct document_sources *sources, struct document_call *call,
+                             struct document_coins *coins);
 // Reads PARAMETER_RECORDED_CHAIN, or else PARAMETER_CHAIN. False if the call has failed.
 bool document_coins_read(const struct document_sources *sources, struct document_call *call,
                          enum coin *coin);
@@ -21,8 +31,9 @@ bool document_coins_read_address(const struct document_sources *sources, struct 
 // True if the pool pays the coin, or the records have payments or gaps of it.
 bool document_coins_has(const struct document_sources *sources, enum coin coin);
 bool document_coins_is_aux(const struct document_sources *sources, enum coin coin);
-// Finds the auxiliary coin of the pool, or else one of an earlier pool.
-bool document_coins_find_aux(const struct document_sources *sources, enum coin *aux);
+// Finds the auxiliary coin of the pool, or else one of an earlier pool. coins: nullptr for all.
+bool document_coins_find_aux(const struct document_sources *sources,
+                             const struct document_coins *coins, enum coin *aux);
 // Finds the coin that was mined together with this one.
 bool document_coins_find_other(const struct document_sources *sources, enum coin coin,
                                enum coin *other);

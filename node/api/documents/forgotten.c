@@ -23,15 +23,15 @@ static enum found filter_unknown(void *context, const struct script *script, str
     return found == FOUND_LATER ? found : payee.is_known_here ? FOUND_NO : FOUND_YES;
 }
 
-static enum found find_unknown(const struct document_sources *sources, int64_t since_s,
-                               int64_t end_s)
+static enum found find_unknown(const struct document_sources *sources,
+                               const struct document_coins *coins, int64_t since_s, int64_t end_s)
 {
     struct unknown_search search = {
         sources,
         {.since_s = since_s, .end_s = end_s, .filter = filter_unknown, .context = &search}};
     struct payment_walk *walk = &search.walk;
     for (walk->coin = COIN_OWN; walk->coin < COINS_RECORDED_MAX; walk->coin++) {
-        if (!document_coins_has(sources, walk->coin))
+        if (!coins->has[walk->coin])
             continue;
         payment_walk_resume(walk, nullptr);
         for (size_t i = 0; i < PAGES_MAX && !walk->is_done; i++) {
@@ -62,6 +62,7 @@ static void add_note(struct payment_csv *file, const struct zone *zone, int64_t 
 }
 
 void document_note_forgotten(const struct document_sources *sources, struct document_call *call,
+                             const struct document_coins *coins,
                              const struct document_period *period, struct payment_csv *file)
 {
     struct gaps times = ledger_earlier(sources->books->ledger)->forgotten;
@@ -70,7 +71,7 @@ void document_note_forgotten(const struct document_sources *sources, struct docu
     document_period_bounds(period, &first_s, &last_s);
     document_found(call, payments_read_unpaired(sources->store, &unpaired_s));
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
-        if (document_coins_has(sources, coin) && document_coins_is_aux(sources, coin) &&
+        if (coins->has[coin] && document_coins_is_aux(sources, coin) &&
             document_write_unpaired(document_coin_label(sources, coin), period, unpaired_s, &note))
             payment_csv_add_note(file, "%s", note.text);
     }
@@ -78,7 +79,7 @@ void document_note_forgotten(const struct document_sources *sources, struct docu
     for (size_t i = 0; i < times.count && call->status == 200; i++) {
         int64_t since_s = times.items[i].since_s > first_s ? times.items[i].since_s : first_s;
         int64_t end_s = times.items[i].until_s < last_s ? times.items[i].until_s : last_s;
-        if (since_s < end_s && document_found(call, find_unknown(sources, since_s, end_s)))
+        if (since_s < end_s && document_found(call, find_unknown(sources, coins, since_s, end_s)))
             add_note(file, &period->zone, since_s, end_s < now_s ? end_s : now_s);
     }
 }

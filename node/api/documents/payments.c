@@ -7,6 +7,7 @@
 #include "node/base/memory.h"
 #include "node/base/text/calendar.h"
 #include "node/coin/chain_names.h"
+#include "node/coin/test_networks.h"
 
 #define BATCHES_AT_ONCE 20
 
@@ -151,7 +152,7 @@ struct paid_sums_row {
     const struct sums *sums;
     struct view_payee payee;
     const char *chain, *coin, *coin_name;
-    bool is_aux, is_earlier_coin, is_read;
+    bool is_aux, is_earlier_coin, has_price, is_read;
     size_t total;
 };
 
@@ -167,6 +168,7 @@ static struct paid_sums_row make_sums(const struct document_sources *sources,
                                   .coin_name = chain_title(params),
                                   .is_aux = chain_params_is_aux(params),
                                   .is_earlier_coin = paid->coin >= COINS_COUNT,
+                                  .has_price = chain_has_price(params),
                                   .is_read = paid->is_read,
                                   .total = paid->total};
 }
@@ -197,6 +199,8 @@ static const struct column paid_columns[] = {
     COLUMN("is_earlier_coin", paid_sums_row, is_earlier_coin, BOOL,
            "Whether only a previous pool has paid this coin. No daemon checks its payments any "
            "more; they are listed as mature and not solo."),
+    COLUMN("has_price", paid_sums_row, has_price, BOOL,
+           "False for the worthless coins of a public test network."),
     LIST("sums", put_sums, sum_schema, "Periods with payments, the latest first."),
 };
 static const struct schema paid_schema = SCHEMA(paid_sums_row, paid_columns);

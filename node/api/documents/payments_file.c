@@ -25,7 +25,7 @@ struct guest_row {
 
 struct file_page {
     struct payment_csv file;
-    const char *chain;                   // of the requested address
+    const char *chain;                   // of the requested address, or the requested one
     char next[PAYMENT_WALK_CURSOR_SIZE]; // "" on the last page
     char node[CONFIG_NODE_NAME_SIZE];
     struct payment_csv_note scope; // "" for one address, whose payments are the same at all nodes
@@ -234,20 +234,21 @@ static void add_miners(const struct document_sources *sources, struct document_c
     payment_page_clear(&page);
 }
 
-// Resumes the walk at the cursor, trying each recorded coin from `first` on. With a nullptr cursor,
+// Resumes the walk at the cursor, trying each of the coins from `first` on. With a nullptr cursor,
 // begins at the first such coin. False if none fits.
-static bool resume(const struct document_sources *sources, struct payment_walk *walk,
-                   enum coin first, const char *cursor)
+static bool resume(const struct document_coins *coins, struct payment_walk *walk, enum coin first,
+                   const char *cursor)
 {
     for (walk->coin = first; walk->coin < COINS_RECORDED_MAX; walk->coin++) {
-        if (document_coins_has(sources, walk->coin) && payment_walk_resume(walk, cursor))
+        if (coins->has[walk->coin] && payment_walk_resume(walk, cursor))
             return true;
     }
     return false;
 }
 
 static struct payment_csv_note scope_of(const struct document_sources *sources,
-                                        const struct document_call *call, bool has_all)
+                                        const struct document_call *call,
+                                        const struct document_coins *coins, bool has_all)
 {
     struct payment_csv_note scope;
     char node[DOCUMENT_THIS_NODE_SIZE];
@@ -263,6 +264,12 @@ static struct payment_csv_note scope_of(const struct document_sources *sources,
             "This file covers only the addresses that have mined at %s. Their payments include "
             "work at other nodes: do not add up the files of several nodes.",
             node);
+    size_t size = strlen(scope.text);
+    if (coins->left_out != nullptr)
+        snprintf(scope.text + size, sizeof(scope.text) - size,
+                 " It leaves out test coins, such as those of the chain %s, unless you name their "
+                 "chain.",
+                 coins->left_out);
     return scope;
 }
 
@@ -279,10 +286,11 @@ static void clear_left_out(void *state)
 // Adds the notes on the pairs of this node's miners that do not count. False if the call is
 // repeated.
 static bool note_left_out(const struct document_sources *sources, struct document_call *call,
-                          const struct payment_walk *period, struct payment_csv *file)
+                          const struct document_coins *coins, const struct payment_walk *period,
+                          struct payment_csv *file)
 {
     enum coin aux;
-    if (!document_coins_find_aux(sources, &aux))
+    if (!document_coins_find_aux(sources, coins, &aux))
         return true;
     struct miners_left_out *state = document_state(call, sizeof(*state), clear_left_out);
     if (state->known.count == 0) {
@@ -305,10 +313,13 @@ static void read_miners_page(const struct document_sources *sources, struct docu
     struct own_miners miners = {.sources = sources};
     struct payment_walk walk = {.context = &miners,
                                 .txids = ledger_export_txids(sources->books->ledger)};
-    if (!document_period_read(call, &period))
+    struct document_coins coins;
+    if (!document_period_read(call, &period) || !document_coins_read_all(sources, call, &coins))
         return;
+    if (document_value(call, "chain")->is_given && document_coins_read(sources, call, &walk.coin))
+        page->chain = document_chain_params(sources, walk.coin)->name;
     document_period_bounds(&period, &walk.since_s, &walk.end_s);
-    if (!resume(sources, &walk, COIN_OWN, after->is_given ? after->text : nullptr)) {
+    if (!resume(&coins, &walk, COIN_OWN, after->is_given ? after->text : nullptr)) {
         refuse_cursor(call);
         return;
     }
@@ -317,13 +328,13 @@ static void read_miners_page(const struct document_sources *sources, struct docu
     walk.filter =
         strcmp(document_value(call, "miners")->text, "all") == 0 ? nullptr : filter_miners;
     if (walk.filter != nullptr && !after->is_given &&
-        !note_left_out(sources, call, &walk, &page->file))
+        !note_left_out(sources, call, &coins, &walk, &page->file))
         return;
-    page->scope = scope_of(sources, call, walk.filter == nullptr);
+    page->scope = scope_of(sources, call, &coins, walk.filter == nullptr);
     add_miners(sources, call, &walk, page);
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
         struct payment_csv_note note;
-        if (!document_coins_has(sources, coin))
+        if (!coins.has[coin])
             continue;
         document_each_gap(sources, coin, &period, after->is_given ? add_later_gap : add_gap,
                           &page->file);
@@ -331,9 +342,9 @@ static void read_miners_page(const struct document_sources *sources, struct docu
             add_note(&page->file, &note);
     }
     if (walk.filter != nullptr && !after->is_given)
-        document_note_forgotten(sources, call, &period, &page->file);
+        document_note_forgotten(sources, call, &coins, &period, &page->file);
     free(miners.known.items);
-    if (!walk.is_done || resume(sources, &walk, walk.coin + 1, nullptr))
+    if (!walk.is_done || resume(&coins, &walk, walk.coin + 1, nullptr))
         payment_walk_write_cursor(&walk, page->next);
 }
 
@@ -363,7 +374,7 @@ static const struct column guest_columns[] = {
 static const struct schema guest_schema = SCHEMA(guest_row, guest_columns);
 
 static const struct column page_columns[] = {
-    COLUMN("chain", file_page, chain, TEXT, "Chain of `address`; null without one.",
+    COLUMN("chain", file_page, chain, TEXT, "Chain of `address` or `chain`; null without both.",
            .null = IF_UNSET),
     COLUMN_NODE(file_page, node),
     COLUMN("scope", file_page, scope.text, TEXT,
@@ -388,8 +399,8 @@ static void put_page(const struct document_sources *sources, struct document_cal
     view_node_name(sources->view, document_is_private(call), page.node);
     if (document_value(call, "address")->is_given)
         read_address_page(sources, call, &page);
-    else if (document_value(call, "coin")->is_given || document_value(call, "chain")->is_given)
-        document_fail(call, 400, "address", "\"coin\" and \"chain\" need \"address\"");
+    else if (document_value(call, "coin")->is_given)
+        document_fail(call, 400, "address", "\"coin\" needs \"address\"");
     else
         read_miners_page(sources, call, &page);
     if (call->status == 200)
@@ -414,13 +425,16 @@ static const struct api_parameter page_parameters[] = {
 };
 
 const struct document payment_rows_document = {
-    .route = {.name = "payment_rows",
-              .path = "payments",
-              .role = API_VIEWER,
-              .summary = "The rows and notes of the file of payments, for many miners or for one.",
-              .doc = "A page has at most 500 payments, and can be empty before the last one.",
-              API_PARAMETERS(page_parameters),
-              .schema = &page_schema},
+    .route =
+        {.name = "payment_rows",
+         .path = "payments",
+         .role = API_VIEWER,
+         .summary = "The rows and notes of the file of payments, for many miners or for one.",
+         .doc =
+             "A page has at most 500 payments, and can be empty before the last one. "
+             "Without `address` and `chain`, it has all coins, but no test coins beside real ones.",
+         API_PARAMETERS(page_parameters),
+         .schema = &page_schema},
     .life_ms = 1000,
     .put = put_page,
 };

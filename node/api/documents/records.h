@@ -82,6 +82,7 @@ bool document_write_unpaired(const char *coin, const struct document_period *per
 // Adds a note for each time span in which the file of this node's miners may lack a forgotten
 // address.
 void document_note_forgotten(const struct document_sources *sources, struct document_call *call,
+                             const struct document_coins *coins,
                              const struct document_period *period, struct payment_csv *file);
 
 // The payments of a request about one address (payments.c).

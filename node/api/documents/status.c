@@ -3,6 +3,7 @@
 #include "node/api/documents/problems.h"
 #include "node/base/commit.h"
 #include "node/coin/chain_names.h"
+#include "node/coin/test_networks.h"
 #include "node/view/work/borrowing.h"
 #include "node/view/miners/connect.h"
 #include "node/view/work/choice.h"
@@ -18,7 +19,19 @@
 #include "node/view/work/upstream.h"
 #include "node/view/work/work.h"
 
+struct real_row {
+    const char *pool, *coin_name;
+};
+
+static const struct column real_columns[] = {
+    COLUMN("pool", real_row, pool, TEXT, "Its built-in pool, such as bitcoincash."),
+    COLUMN("coin_name", real_row, coin_name, TEXT, "Such as Bitcoin Cash."),
+};
+static const struct schema real_schema = SCHEMA(real_row, real_columns);
+
 struct pool_row {
+    struct real_row real;
+    bool has_real;
     const char *name;
     struct hash256 id;
     const char *chain, *algorithm, *coin, *coin_name, *explorer;
@@ -61,6 +74,10 @@ static const struct column pool_columns[] = {
            "URL of a block explorer that has /block/ID and /address/ADDRESS; null on test "
            "networks. The node never contacts it.",
            .null = IF_UNSET),
+    NESTED("real", pool_row, real, real_schema,
+           "The real coin; only on a public test network, such as chipnet. The coins of such a "
+           "network are worthless, and get no price.",
+           .omit = UNLESS(pool_row, has_real)),
     COLUMN("blocks_per_level", pool_row, blocks_per_level, COUNT,
            "10 once the coin has changed to one-minute blocks, else 1. New work counts after six "
            "levels, and coins can be spent after 100."),
@@ -83,6 +100,7 @@ static struct pool_row make_pool(const struct document_sources *sources)
 {
     const struct pool *pool = sources->pool;
     const struct aux_chain *aux = pool->aux_chain;
+    const struct chain_params *real = chain_real_network(pool->chain);
     return (struct pool_row){
         .name = pool->name,
         .id = pool->id,
@@ -90,6 +108,8 @@ static struct pool_row make_pool(const struct document_sources *sources)
         .algorithm = pow_algorithm(pool->chain->pow)->name,
         .coin = pool->chain->coin,
         .coin_name = chain_title(pool->chain),
+        .real = real == nullptr ? (struct real_row){} : (struct real_row){real->name, real->title},
+        .has_real = real != nullptr,
         .explorer = pool->chain->explorer,
         .blocks_per_level = view_blocks_per_level(sources->view),
         .has_aux = aux != nullptr,

@@ -7,7 +7,7 @@
 #include "node/base/json/json.h"
 #include "node/io/http/reply.h"
 
-#define API_PARAMETERS_MAX 14
+#define API_PARAMETERS_MAX 16
 #define API_TEXT_SIZE      256
 #define API_NUMBER_MAX     (UINT64_C(1) << 53) // the largest that all JSON readers keep exactly
 

@@ -48,6 +48,10 @@ bool settings_write(struct settings_change *change, const char *path, const stru
 // daemon.c
 // Sets the daemon of change->pool from the members url, user and password.
 bool settings_daemon_edit_typed(struct settings_change *change);
+// True if the request chooses no daemon.
+bool settings_daemon_has_none(const struct settings_change *change);
+// Removes the daemon of one coin, whose templates the node then borrows.
+bool settings_daemon_edit_none(struct settings_change *change, bool is_aux);
 // Asks the daemon of the edits so far for its chain, and sets change->daemon.
 bool settings_daemon_detect(struct settings_change *change);
 // Sets the daemon on this machine. Without one, nothing changes and there is no problem.

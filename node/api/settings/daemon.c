@@ -203,7 +203,7 @@ bool settings_daemon_edit_other_coin(struct settings_change *change)
                            chain_title(change->pool.chain), chain_title(found.chain));
 }
 
-static bool has_none(const struct settings_change *change)
+bool settings_daemon_has_none(const struct settings_change *change)
 {
     return json_text_equals(settings_value(change, "place"), "none");
 }
@@ -221,7 +221,7 @@ static bool set_borrowing(struct settings_change *change, const char *member)
 
 // "No daemon yet": the node borrows the templates of this coin. Without the first daemon, it must
 // do so in any pool, so the default is not enough.
-static bool edit_none(struct settings_change *change, bool is_aux)
+bool settings_daemon_edit_none(struct settings_change *change, bool is_aux)
 {
     return set_daemon(change, is_aux, "", "") &&
            ((is_aux && config_borrows(&change->before)) || set_borrowing(change, "place"));
@@ -229,8 +229,8 @@ static bool edit_none(struct settings_change *change, bool is_aux)
 
 static bool edit(struct settings_change *change, bool is_aux)
 {
-    if (has_none(change))
-        return edit_none(change, is_aux);
+    if (settings_daemon_has_none(change))
+        return settings_daemon_edit_none(change, is_aux);
     bool is_local = json_text_equals(settings_value(change, "place"), "local");
     return is_local ? edit_local(change, is_aux) : edit_typed(change, is_aux);
 }
@@ -350,10 +350,10 @@ static bool edit_meanwhile(struct settings_change *change)
 static bool edit_own(struct settings_change *change)
 {
     // The daemon decides the coin, so the following cards need its answer for their edits.
-    if (change->is_first_start && !has_none(change))
+    if (change->is_first_start && !settings_daemon_has_none(change))
         return edit_first(change) && settings_daemon_detect(change) && edit_meanwhile(change);
-    if (has_none(change))
-        return edit_none(change, false);
+    if (settings_daemon_has_none(change))
+        return settings_daemon_edit_none(change, false);
     return edit(change, false);
 }
 
@@ -369,8 +369,8 @@ static bool edit_first_aux(struct settings_change *change)
 {
     char url[SETTINGS_TEXT_SIZE];
     settings_member_plain(change, "url", url);
-    if (has_none(change))
-        return edit_none(change, true);
+    if (settings_daemon_has_none(change))
+        return settings_daemon_edit_none(change, true);
     if (url[0] == '\0')
         return true;
     if (change->pool.chain == nullptr && change->daemon.chain == nullptr)

@@ -5,6 +5,8 @@
 #include <strings.h>
 #include "node/api/settings/card.h"
 #include "node/base/memory.h"
+#include "node/coin/address_typed.h"
+#include "node/coin/chain_names.h"
 #include "node/config/values/proxy_url.h"
 #include "node/config/typed.h"
 #include "node/io/pool/earlier.h"
@@ -151,6 +153,8 @@ static bool set_daemons(struct settings_change *change, struct pool_wish *wish)
     bool has_other_coin = change->pool.chain != change->left.chain;
     if (change->pool.aux_chain != change->left.aux_chain)
         settings_daemon_replace(&change->setup, &wish->earlier, true);
+    if (settings_daemon_has_none(change))
+        return settings_daemon_edit_none(change, false);
     settings_member_plain(change, "url", wish->text);
     if (wish->text[0] != '\0')
         return settings_daemon_edit_typed(change);
@@ -178,10 +182,28 @@ static bool stay_private(struct settings_change *change, const struct pool_wish 
            settings_seeds_create_secret(change, "private");
 }
 
+// The node stores no payout address, but it refuses miners with that of the previous coin.
+static bool check_address(struct settings_change *change, const struct chain_params *chain)
+{
+    char text[SETTINGS_TEXT_SIZE];
+    struct script script;
+    struct error why;
+    if (!json_is_present(settings_value(change, "address")))
+        return true;
+    settings_member_plain(change, "address", text);
+    if (text[0] == '\0')
+        return settings_refuse(change, 400, "address", "Enter an address from your %s wallet.",
+                               chain_title(chain));
+    return address_typed_decode_new(chain, text, &script, &why) ||
+           settings_fail(change, "address", why.text);
+}
+
 static bool leave_pool(struct settings_change *change, struct pool_wish *wish)
 {
     char path[CONFIG_PATH_SIZE];
     struct error error;
+    if (!check_address(change, wish->pool.chain))
+        return false;
     change->is_return =
         pool_earlier_path(change->running.data, &wish->pool.id, path) && wish->seeds.count == 0;
     if (!config_setup_read(path, &wish->earlier, &error))

@@ -179,7 +179,7 @@ static struct priced_row price_row(struct payment_csv *file, const struct paymen
         return priced;
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
         if (file->labels[coin] != nullptr && strcmp(file->labels[coin], row->coin) == 0 &&
-            !lacks_currency(file, coin))
+            !lacks_currency(file, coin) && !file->prices[coin].is_void)
             set_price(file, coin, &priced);
     }
     return priced;
@@ -224,6 +224,8 @@ static size_t write_income(struct payment_csv *file, const void *const *rows, si
 static void note_imported_values(struct payment_csv *file, enum coin coin)
 {
     const struct prices *prices = &file->prices[coin];
+    if (prices->is_void)
+        return;
     if (lacks_currency(file, coin))
         payment_csv_add_note(
             file,
@@ -265,7 +267,20 @@ static void note_import(struct payment_csv *file)
         note_imported_values(file, coin);
 }
 
-// A plain download gets no such note, because programs take one for a defect in the records.
+// A plain download gets no notes about prices, because programs take one for a defect in the
+// records.
+static bool explains_prices(const struct payment_csv *file)
+{
+    return file->csv.form != CSV_PLAIN || file->is_of_command;
+}
+
+static void note_void_prices(struct payment_csv *file, enum coin coin)
+{
+    if (file->prices[coin].is_void && explains_prices(file))
+        payment_csv_add_note(file, "The coins of %s are worthless, so their price is ignored.",
+                             file->labels[coin]);
+}
+
 static void note_values(struct payment_csv *file, enum coin coin)
 {
     const struct prices *prices = &file->prices[coin];
@@ -274,7 +289,7 @@ static void note_values(struct payment_csv *file, enum coin coin)
     if (is_sheet && prices->currency != nullptr)
         payment_csv_add_note(file, "Prices and values of %s are in %s.", file->labels[coin],
                              prices->currency);
-    if (file->unpriced[coin] == 0 || !(is_sheet || file->is_of_command))
+    if (file->unpriced[coin] == 0 || !explains_prices(file))
         return;
     if (prices->count == 0) // one text, because the command's file equals the download
         snprintf(advice, sizeof(advice), "give one, in the command by --price %s=PRICE",
@@ -382,9 +397,11 @@ void payment_csv_write(struct payment_csv *file, struct buffer *out)
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
         if (file->program == TAX_PROGRAM_NONE)
             note_values(file, coin);
+        note_void_prices(file, coin);
         note_old_prices(file, coin);
         note_unused_lines(file, coin);
-        note_odd_prices(file, coin);
+        if (!file->prices[coin].is_void)
+            note_odd_prices(file, coin);
     }
     for (size_t i = 0; i < file->notes_count; i++)
         csv_add_note(&file->csv, file->notes[i].text);

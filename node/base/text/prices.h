@@ -32,6 +32,7 @@ struct prices {
     // The currency that the table or its file name states, and a conflicting second one if it
     // states two. nullptr: none. Only coin_prices_read sets them.
     const char *currency, *other_currency;
+    bool is_void; // they were given for worthless coins, and value no payment
     struct {
         size_t count, first_line;
     } unused[PRICES_UNUSED_COUNT];

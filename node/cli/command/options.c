@@ -144,12 +144,17 @@ const struct command_option command_payouts_options[] = {
      "with --csv and no ADDRESS: leave out the guests of a public node, as the formats of tax "
      "programs do",
      false},
+    {"chain", "NAME",
+     "only the payments of this chain, such as chipnet. Without it, a file that has real coins "
+     "leaves out test coins",
+     false},
     {"zone", "ZONE", "time zone of all dates, such as Europe/London or +01:00. Default: UTC",
      false},
     {"price", "PRICE...",
      "price of a coin, or a file of dates and prices, such as an export of CoinGecko, "
      "CoinMarketCap or Yahoo; adds the columns price and "
-     "value. It applies to the coin of ADDRESS, else to the pool's coin. Repeat it for a second "
+     "value. It applies to the coin of ADDRESS or --chain, else to the pool's coin. Repeat it for "
+     "a second "
      "coin, with the name in front: DOGE=0.2 or DOGE=FILE",
      false},
     {"format", FORMATS "|koinly|cointracking",

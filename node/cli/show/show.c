@@ -4,13 +4,15 @@
 #include "node/cli/show/parts.h"
 #include "node/coin/chain_names.h"
 #include "node/coin/chain_params.h"
+#include "node/coin/test_networks.h"
 
 struct show_coins show_coins(struct json_value status)
 {
     struct show_coins coins;
     struct json_value pool = json_get(status, "pool");
     if (!json_to_text(json_get(pool, "coin"), coins.own, SHOW_COIN_SIZE))
-        snprintf(coins.own, SHOW_COIN_SIZE, "coins");
+        snprintf(coins.own, SHOW_COIN_SIZE, "%s",
+                 json_is_object(json_get(pool, "real")) ? TEST_COINS_UNIT : "coins");
     if (!json_to_text(json_get(pool, "aux_coin"), coins.aux, SHOW_COIN_SIZE))
         snprintf(coins.aux, SHOW_COIN_SIZE, "aux coins");
     const struct aux_chain *aux = aux_chain_by_name(show_get_text(pool, "aux_chain").value);

@@ -31,6 +31,7 @@ static const struct {
     {"blockmaxweight", REMOVE},
     {"blocknotify", REMOVE},
     {"blocksonly", REMOVE},
+    {"chipnet", NOT_OURS "set pool = chipnet instead"},
     {"dbcache", REMOVE},
     {"disablewallet", REMOVE},
     {"maxconnections", REMOVE},
@@ -81,7 +82,7 @@ const char *daemon_setting_advice(const char *text)
 
 bool daemon_setting_is_network(const char *section)
 {
-    static const char *const networks[] = {"main", "test", "testnet4", "signet", "regtest"};
+    static const char *const networks[] = {"main", "test", "testnet4", "chip", "signet", "regtest"};
     for (size_t i = 0; i < sizeof(networks) / sizeof(networks[0]); i++) {
         if (strcasecmp(section, networks[i]) == 0)
             return true;

@@ -5,6 +5,7 @@
 #include "node/base/addresses/url.h"
 #include "node/base/limits.h"
 #include "node/base/memory.h"
+#include "node/coin/test_networks.h"
 #include "node/io/daemon/conf.h"
 
 // The usual port may belong to another coin's daemon, which logs each wrong login, but no call
@@ -571,8 +572,11 @@ void daemon_describe_reply(const struct daemon_client *client, int status, const
     else if (reply->code == RPC_KNOTS_EXPIRED)
         error_set(error, "Bitcoin Knots at %s has expired: replace it with Bitcoin Core", url);
     else if (reply->code == RPC_EXPIRED) // its message suggests mining on by old rules
-        error_set(error, "%s at %s has expired and answers no call: upgrade the full node", name,
-                  url);
+        error_set(error, "%s at %s has expired and answers no call: upgrade the full node%s", name,
+                  url,
+                  chain_real_network(client->params) != nullptr
+                      ? ", to a preview if you have its newest release"
+                      : "");
     else if (reply->code == RPC_STILL_SYNCING)
         error_set(error, "%s at %s is still downloading the chain (%s): wait until it has synced",
                   name, url, reply->message);

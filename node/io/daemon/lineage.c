@@ -1,6 +1,7 @@
 #include "node/io/daemon/lineage.h"
 #include <string.h>
 #include "node/coin/chain_names.h"
+#include "node/coin/test_networks.h"
 
 bool lineage_shares_start(const struct chain_params *a, const struct chain_params *b)
 {
@@ -101,6 +102,10 @@ const char *lineage_other_coin(const struct lineage *lineage)
     }
     if (lineage->has_left)
         return forked->fork_blocks[lineage->forks_shared].other_coin;
+    // The daemon has reported the wanted chain's name, so it is on another test network of this
+    // coin: bchd calls the testnet4 of Bitcoin Cash "testnet4", and that has chipnet's first block.
+    if (chain_real_network(origin) != nullptr)
+        return chain_title(chain_real_network(origin));
     return chain_title(has_forked ? forked : origin);
 }
 

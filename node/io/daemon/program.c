@@ -1,4 +1,5 @@
 #include "node/io/daemon/program.h"
+#include <stdio.h>
 #include <string.h>
 #include "node/base/addresses/url.h"
 
@@ -55,4 +56,19 @@ struct daemon_program program_identify(const struct chain_params *params, const 
     const char *other = params->other_subversion;
     bool is_other = other != nullptr && strncmp(subversion, other, strlen(other)) == 0;
     return describe(params, is_other ? find_other_name(params) : nullptr);
+}
+
+// Up to 0.21 a release has four parts, of which the last is omitted if it is 0: 210201 is 0.21.2.1.
+// Later releases have three: 240001 is 24.0.1.
+void program_write_version(const struct chain_params *params, uint32_t version,
+                           char out[PROGRAM_VERSION_SIZE])
+{
+    version /= params->daemon_version_has_build ? 100 : 1;
+    unsigned first = version / 10000, second = version / 100 % 100, third = version % 100;
+    if (first > 21 || params->daemon_version_has_build)
+        snprintf(out, PROGRAM_VERSION_SIZE, "%u.%u.%u", first, second, third);
+    else if (third == 0)
+        snprintf(out, PROGRAM_VERSION_SIZE, "0.%u.%u", first, second);
+    else
+        snprintf(out, PROGRAM_VERSION_SIZE, "0.%u.%u.%u", first, second, third);
 }

@@ -22,4 +22,9 @@ struct daemon_program program_guess(const struct chain_params *params, const cha
 // The program with this "subversion" of getnetworkinfo.
 struct daemon_program program_identify(const struct chain_params *params, const char *subversion);
 
+#define PROGRAM_VERSION_SIZE 24
+// Writes "version" of the usual program's getnetworkinfo as the name of a release.
+void program_write_version(const struct chain_params *params, uint32_t version,
+                           char out[PROGRAM_VERSION_SIZE]);
+
 #endif

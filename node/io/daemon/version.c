@@ -3,31 +3,15 @@
 //
 // The request follows each probe, because the node does not notice every restart of a daemon. A
 // failed request does not count against the daemon.
-#include <stdio.h>
 #include <string.h>
 #include "node/io/daemon/internal.h"
+#include "node/coin/test_networks.h"
 
 // The pause after a refused request. It is long, because a daemon logs each call that its
 // rpcwhitelist denies.
 #define AFTER_REFUSAL_MS 3600000
-#define VERSION_SIZE     24
 
 static const char method[] = "getnetworkinfo";
-
-// Up to 0.21 a release has four parts, of which the last is omitted if it is 0: 210201 is 0.21.2.1.
-// Later releases have three: 240001 is 24.0.1.
-static void write_version(const struct chain_params *params, uint32_t version,
-                          char out[VERSION_SIZE])
-{
-    version /= params->daemon_version_has_build ? 100 : 1;
-    unsigned first = version / 10000, second = version / 100 % 100, third = version % 100;
-    if (first > 21 || params->daemon_version_has_build)
-        snprintf(out, VERSION_SIZE, "%u.%u.%u", first, second, third);
-    else if (third == 0)
-        snprintf(out, VERSION_SIZE, "0.%u.%u", first, second);
-    else
-        snprintf(out, VERSION_SIZE, "0.%u.%u.%u", first, second, third);
-}
 
 bool version_lacks_rules(const struct coin_daemon *daemon)
 {
@@ -38,18 +22,19 @@ bool version_lacks_rules(const struct coin_daemon *daemon)
 void version_describe(const struct coin_daemon *daemon, struct error *warning)
 {
     const struct chain_params *params = daemon->backend->config.params;
-    char own[VERSION_SIZE], least[VERSION_SIZE];
+    char own[PROGRAM_VERSION_SIZE], least[PROGRAM_VERSION_SIZE];
     error_clear(warning);
     if (daemon->version == 0 || daemon->version >= params->daemon_version_min) {
         activation_describe_missing(daemon, warning);
         return;
     }
-    write_version(params, daemon->version, own);
-    write_version(params, params->daemon_version_min, least);
+    program_write_version(params, daemon->version, own);
+    program_write_version(params, params->daemon_version_min, least);
     error_set(warning,
-              "%s at %s has version %s, which is too old for mainnet: it lacks %s; upgrade "
+              "%s at %s has version %s, which is too old for %s: it lacks %s; upgrade "
               "to %s or later",
               params->daemon_product, daemon->client.shown, own,
+              chain_is_test(params) ? params->name : "mainnet",
               version_lacks_rules(daemon) ? "consensus rules, so its templates give only solo jobs"
                                           : "fixes, so blocks may be lost",
               least);

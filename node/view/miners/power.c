@@ -21,10 +21,11 @@ struct view_device view_device(const struct view *view, const struct view_worker
 struct view_market view_market(const struct view *view)
 {
     const struct config *config = view->config;
+    const struct view_prices prices = view_prices(view);
     double aux_sats = view_mines_coin(view, COIN_AUX) ? view_sats_per_day(view, COIN_AUX, 1) : 0;
     return (struct view_market){
         .coins_per_day = {view_sats_per_day(view, COIN_OWN, 1) / 1e8, aux_sats / 1e8},
-        .coin_prices = {config->coin_price, config->aux_coin_price},
+        .coin_prices = {prices.coin, prices.aux_coin},
         .power_price = config->power_price,
     };
 }

@@ -1,6 +1,7 @@
 #include "node/view/money/earnings.h"
 #include <math.h>
 #include "node/coin/pow/target.h"
+#include "node/coin/test_networks.h"
 #include "node/view/work/chain.h"
 #include "node/view/work/choice.h"
 #include "node/view/work/hashrate.h"
@@ -96,7 +97,7 @@ struct view_prices view_prices(const struct view *view)
 {
     const struct config *config = view->config;
     return (struct view_prices){
-        .coin = config->coin_price,
+        .coin = chain_has_price(view->pool->chain) ? config->coin_price : 0,
         .aux_coin = config->aux_coin_price,
         .has_aux = view->pool->aux_chain != nullptr,
         .currency = config->currency,

@@ -3,6 +3,7 @@
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/base/collections/sorted.h"
+#include "node/coin/test_networks.h"
 #include "node/io/pool/coins.h"
 #include "node/view/work/borrowing.h"
 #include "node/view/work/daemons.h"
@@ -22,9 +23,11 @@
 // Coins of test chains have no name.
 static const char *coin_name(const struct view *view, enum coin coin)
 {
-    const char *name = pool_coins_chain(view->pool, coin)->coin;
+    const struct chain_params *chain = pool_coins_chain(view->pool, coin);
     const char *unnamed = coin == COIN_AUX ? "aux coins" : "coins";
-    return name != nullptr ? name : unnamed;
+    return chain->coin != nullptr   ? chain->coin
+           : chain_has_price(chain) ? unnamed
+                                    : TEST_COINS_UNIT;
 }
 
 struct pair_list {

@@ -25,7 +25,7 @@ function capitalised(text) {
  * @param {Api['Status']['pool']} pool
  */
 export function setCoins(pool) {
-    [coin, chain] = [pool.coin ?? 'coins', pool.coin_name];
+    [coin, chain] = [pool.coin ?? (pool.real ? 'test coins' : 'coins'), pool.coin_name];
     [auxCoin, auxChain] = [pool.aux_coin ?? 'aux coins', pool.aux_name ?? auxChain];
     explorers.set(OWN_MONEY, pool.explorer).set(AUX_MONEY, pool.aux_explorer);
     blocksPerLevel = pool.blocks_per_level;

@@ -225,7 +225,7 @@ function makeFileCard(chosen) {
         setText(hint, IMPORT_HINTS[String(new FormData(form).get('format'))]?.() ?? '');
         hint.hidden = hint.textContent === '';
     });
-    card.body.append(form, hint, notes, make('p', { class: 'after' },
+    card.body.append(form, hint, notes, make('p', { class: 'after price-hint' },
         'For a price per month, write: 2026-01 610.00 2026-02 580.00'));
     return card;
 }
@@ -240,6 +240,7 @@ function labelPrices({ body }, payments) {
     const label = (/** @type {string} */ name, /** @type {Paid['money']} */ money) =>
         setText(partOf(fieldOf(body, name), 'label'), `Price of ${money.name()} (optional)`);
     fieldOf(body, 'aux_price').hidden = !hasBoth;
+    fieldOf(body, 'price').hidden = partOf(body, '.price-hint').hidden = !payments.has_price;
     label('price', moneyOf(payments));
     label('aux_price', hasBoth ? moneyOf(payments.related[0]) : AUX_MONEY);
 }
@@ -430,7 +431,10 @@ function makeSums(context) {
         const { places, parameter } = context;
         const total = totalOf(last);
         markChoice(choice, places.get('by') ?? 'month', (by) => hrefOf(parameter, places, by));
-        showNotes(notes, [...last.notes.map(({ text }) => text), zoneWords()].filter(Boolean));
+        // The banner above the page is only about the pool's coin.
+        const worthless = last.is_earlier_coin && !last.has_price ?
+            `The coins of ${last.chain} are worthless.` : '';
+        showNotes(notes, [worthless, ...last.notes.map(({ text }) => text), zoneWords()].filter(Boolean));
         showNotes(gaps, last.gaps.map(({ text }) => text));
         fold.hidden = !showsGaps(last, miner);
         choice.hidden = total === 0;

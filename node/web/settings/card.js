@@ -121,6 +121,9 @@ export class SettingsCard {
         if (document.is_saved && document.problem === null && moved !== null)
             this.outcome.append(' This page has moved to ', make('a', { href: moved }, moved));
         if (document.is_saved) {
+            const next = this.kind.saved?.(typed);
+            if (next !== undefined)
+                this.outcome.append(' Next: ', make('a', { href: next.href }, next.words));
             this.form.wrong = '';
             this.form.hold(typed, document.problem === null);
             this.savedAt = performance.now();

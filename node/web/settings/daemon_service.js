@@ -20,14 +20,14 @@ function archiveOf({ product }) {
  * stopped right now, so its data folder also counts as a sign that the ports are taken.
  * @param {Daemon} daemon
  */
-function portsCheck({ usual_port: port, spare_port: spare, program, configuration }) {
+function portsCheck({ usual_port: port, spare_port: spare, program, configuration_section: section }) {
     const isTaken = `ss -ltn | grep -qE ':(${port}|${port + 1}) '`;
     if (spare === null)
         return `if ${isTaken}; then
   echo "Port ${port} or ${port + 1} is in use. If that is your full node, connect it instead."
   exit 1
 fi`;
-    const network = /^regtest=1$/m.test(configuration ?? '') ? 'regtest.' : '';
+    const network = section ? `${section}.` : '';
     return `if ${isTaken} || ls -d /home/*/.${program.slice(0, -1)} >/dev/null 2>&1; then
   ports="listen=0 ${network}rpcport=${spare}"
 fi`;

@@ -28,10 +28,13 @@ function makeCopied(id, content, words) {
 }
 
 /** @param {Daemon} daemon */
-function makeDownload({ product, product_url: href, disk_gb: disk, download_gb: download }) {
+function makeDownload({ coin, product, product_url: href, preview, disk_gb: disk, download_gb: download }) {
+    const site = make('a', { href: href ?? '', target: '_blank', rel: 'noreferrer' }, product);
     return make('li', {},
-        make('p', {}, 'On the node’s machine, download the newest ',
-             make('a', { href: href ?? '', target: '_blank', rel: 'noreferrer' }, product), '.'),
+        preview === null ? make('p', {}, 'On the node’s machine, download the newest ', site, '.') :
+            make('p', {}, 'On the node’s machine, download ', site, ` ${preview} or later, even if it ` +
+                 `is a preview. Earlier releases do not follow ${coin}. If you find no download, `,
+                 make('a', { href: '#/manual/chipnet?at=or-build-bchd' }, 'use bchd'), '.'),
         hint('Take the file that ends in x86_64-linux-gnu.tar.gz, or on a Raspberry Pi in ' +
              'aarch64-linux-gnu.tar.gz.', disk === 0 ? '' :
             ` Its first sync downloads about ${download} GB, and it needs about ${disk} GB on an SSD.`));

@@ -6,6 +6,8 @@ import { BASE_HEADER, byId, make, partOf, setText } from '../widgets/dom.js';
 import { whileBusy } from '../widgets/forms.js';
 import { makeRestore } from '../settings/restore.js';
 import { movedPage } from '../settings/kinds/all.js';
+import { testNetworkOf } from '../settings/kinds/daemon.js';
+import { worthlessWords } from '../frame/banners.js';
 import { keep, readKept, withoutSecrets } from './kept.js';
 import { followLinks } from './links.js';
 import { showOdds } from './odds.js';
@@ -43,6 +45,9 @@ function draw() {
     setText(becomesPublic, state.becomesPublic && `What becomes public: ${state.becomesPublic}`);
     byId('lost-pool').hidden = !inputs.survey?.warning;
     setText(byId('lost-pool'), inputs.survey?.warning ?? '');
+    const test = testNetworkOf(state.start);
+    byId('worthless').hidden = test === null;
+    setText(byId('worthless'), test === null ? '' : worthlessWords(test.name, test.realCoin));
     showOdds(odds, state.odds);
     if (currentScreen() !== 'code')
         keep({ code: codeField.value, screen: currentScreen(), answers: withoutSecrets(inputs.answers,

@@ -7,9 +7,10 @@ import { auxCoinOf, chainOf, chosenDaemon, describeDaemon, offeredAuxDaemons, of
 /** @typedef {{ detail: string, card?: string, field?: string | null }} Fault */
 /** @typedef {{ chain: string, aux_coin: string, program: string, product: string, port: number }} AuxCoin */
 /**
- * The coin of a public pool. title: null on a test chain. block_work: hashes for an average block.
- * @typedef {{ title: string | null, algorithm: string, block_work: number, port: number,
- *     product: string }} Coin
+ * The coin of a public pool. title: null on a test chain. real_title: that of the real coin, on a
+ * public test network. block_work: hashes for an average block. download_gb: 0 if it is not known.
+ * @typedef {{ title: string | null, real_title: string | null, algorithm: string, block_work: number,
+ *     download_gb: number, port: number, product: string }} Coin
  */
 
 /**

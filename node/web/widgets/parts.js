@@ -421,6 +421,25 @@ export function keepAddress(address) {
     }
 }
 
+/** @type {{ chain: string, address: string } | null} */
+let nextAddress = null;
+
+/**
+ * Remembers the address once the node has restarted on this chain. Until then, the node refuses it.
+ * @param {string} chain @param {string} address
+ */
+export function keepAddressFor(chain, address) {
+    nextAddress = { chain, address };
+}
+
+/** @param {string} [chain] - Of the node's pool. */
+export function takeAddressFor(chain) {
+    if (nextAddress === null || nextAddress.chain !== chain)
+        return;
+    keepAddress(nextAddress.address);
+    nextAddress = null;
+}
+
 /** @param {Known} documents @returns {string | null} The address, if only one mines here. */
 export function onlyAddress({ addresses }) {
     return addresses?.total === 1 ? addresses.addresses[0].address : null;

@@ -3,7 +3,7 @@
 // (setup/page.js). The cards of daemons, loans, proxy, pool and public node have files of their own.
 import { isReadable } from '../../connect/card.js';
 import { devicesFor } from '../../connect/devices.js';
-import { auxDaemon, daemon } from './daemon.js';
+import { auxDaemon, daemon, testNetworkOf } from './daemon.js';
 import { needsLender, templates } from './loans.js';
 import { odds, pool, seeds } from './pool.js';
 import { proxy } from './proxy.js';
@@ -29,6 +29,7 @@ import { PASSWORD, hasProxy, lines, sourceOf, valueOf } from '../values.js';
  * @property {(typed: Values, start?: Start) => Values | Promise<Values>} [body]
  * @property {() => import('../card.js').CardGuide} [makeGuide] - In Settings.
  * @property {(typed: Values, stored: Values) => string | undefined} [question] - Before saving.
+ * @property {(typed: Values) => Link | undefined} [saved] - After saving. Returns the next step.
  */
 
 const PORTS = [{ key: 'stratum-listen', name: 'stratum_port', label: 'Port for miners' },
@@ -126,7 +127,9 @@ const account = {
 function oldPoolState(start, { has_pool: hasPool }) {
     const isInvited = !start.isFounder && start.publicName === null &&
         (start.isPrivate || start.trustsMaker);
+    // On a test network, the node is usually alone, and a fall-back pool would then get all work.
     if (!(start.hasNoDaemon || start.known?.is_syncing) || (isInvited && start.wouldBorrow) ||
+        testNetworkOf(start) !== null ||
         start.locked.some(({ key }) => key === 'upstream-url'))
         return null;
     const without = needsLender(start) && start.hasNoDaemon ?
@@ -212,12 +215,15 @@ const prices = {
              { key: 'devices', name: 'devices', type: 'switch',
                label: 'Read power and temperature of miners' },
              { key: 'temperature-limit', name: 'temperature_limit', label: 'Temperature limit in °C' }],
-    state({ config, settings: { daemons: [own, aux] } }) {
+    state({ config, settings: { daemons: [own, aux] }, status }) {
+        const hasPrice = status.pool.real === undefined;
         const number = (/** @type {string} */ key) => valueOf(config, key).replace(/^0$/, '');
         return {
-            title: 'Prices and power', note: number('coin-price') === '' ? 'no prices' : '',
-            lead: 'With prices, all in one currency, the pages show amounts in money and the margin.',
-            values: { power_price: number('power-price'), coin_price: number('coin-price'),
+            title: 'Prices and power', note: !hasPrice || number('coin-price') === '' ? 'no prices' : '',
+            lead: !hasPrice ? `The coins of ${own.coin} are worthless, so they get no price.` :
+                'With prices, all in one currency, the pages show amounts in money and the margin.',
+            values: { power_price: number('power-price'),
+                      ...(hasPrice ? { coin_price: number('coin-price') } : {}),
                       ...(aux === undefined ? {} : { aux_coin_price: number('aux-coin-price') }),
                       currency: valueOf(config, 'currency'), devices: valueOf(config, 'devices'),
                       temperature_limit: number('temperature-limit') },

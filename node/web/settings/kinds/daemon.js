@@ -122,6 +122,16 @@ export function chainOf({ publicName, pool, invited }) {
 }
 
 /**
+ * @param {Start} start
+ * @returns {{ name: string, realCoin: string } | null} The chosen chain, if it is a public test network.
+ */
+export function testNetworkOf(start) {
+    const name = chainOf(start) ?? start.known?.chain ?? '';
+    const realCoin = start.public?.coins[name]?.real_title;
+    return realCoin ? { name, realCoin } : null;
+}
+
+/**
  * A daemon that has not answered may be the right one if it has the coin's port, unless that is
  * also the port of a more common program.
  * @param {Start} start

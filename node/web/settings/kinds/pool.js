@@ -3,6 +3,7 @@ import { loginFields } from './daemon.js';
 import { TRUST, TRUST_HINT, trustValue } from './loans.js';
 import { PASSWORD, hasProxy, lines, valueOf } from '../values.js';
 import { publicOptions } from '../../setup/public_pools.js';
+import { keepAddressFor } from '../../widgets/parts.js';
 import { counted } from '../../figures/units.js';
 
 /** @typedef {import('./all.js').CardKind} CardKind */
@@ -28,6 +29,9 @@ const WAYS = [
     { value: 'invitation', words: 'Join with an invitation' },
     { value: 'new', words: 'Create a new pool', note: 'For a club. It needs a full node.' },
     { value: 'file', words: 'Use a pool file' }];
+
+/** @type {Option[]} */
+const PLACES = [{ value: 'url', words: 'I have one' }, { value: 'none', words: 'No full node yet' }];
 
 /** @param {boolean} isHidden - The node is behind a proxy. @returns {Option[]} */
 function waysOf(isHidden) {
@@ -130,26 +134,40 @@ export const pool = {
              { key: 'pool', name: 'pool', id: 'text', label: '… or its text', type: 'lines' },
              { key: 'seed', name: 'seeds', id: 'seed', label: 'Seeds, one in each line', type: 'lines' },
              SECRET, ...SWITCHES, { name: 'hashrate', id: 'pool_hashrate', label: NEW_HASHRATE },
+             { name: 'address', id: 'pool_address', label: 'Your address' },
+             { key: 'daemon', name: 'place', id: 'pool_place', label: 'Full node of that coin', type: 'choice' },
              ...loginFields('daemon', 'pool_'),
              { name: 'more', type: 'switch', label: 'Show test chains and pool files' }],
     question: () => 'Save this pool? If it is another one, the node restarts, and miners reconnect. ' +
         'Recorded payments stay listed, and you can return to the previous pool here. Work in ' +
         'the new pool is paid after a delay of up to about an hour.',
-    state({ config, settings }, typed, wrong) {
+    saved({ choice, address }) {
+        if (address === undefined)
+            return undefined;
+        keepAddressFor(choice.replace(/^pool /, ''), address.trim());
+        return { words: 'give your miner this address', href: '#/miners' };
+    },
+    state({ config, settings, status: { pool: { real } } }, typed, wrong) {
         const isHidden = hasProxy(config);
         const [current, ...others] = settings.pools;
-        const choice = typed.choice ?? 'invitation';
+        const usual = real === undefined ? 'invitation' : `pool ${real.pool}`;
+        const choice = typed.choice ?? usual;
+        const endsTrial = real !== undefined && choice === usual;
         const chosen = others.find(({ value }) => `pool ${value}` === choice);
+        const hasOtherCoin = chosen !== undefined && chosen.chain !== current.chain;
         const needsDaemon = chosen === undefined ?
             ['url', 'user', 'password'].includes(wrong) || Boolean(typed.url) :
-            chosen.chain !== current.chain;
+            hasOtherCoin && typed.place !== 'none';
         return {
             title: 'Pool', note: current.name,
-            lead: `The node mines in the pool ${current.name}, on the chain ${current.chain}.`,
-            options: { choice: [...waysOf(isHidden), ...others.map(({ value, name, kind }) => ({
+            lead: `The node mines in the pool ${current.name}, on the chain ${current.chain}.` +
+                (real === undefined ? '' : ` To earn real ${real.coin_name}, join the pool ${real.pool}. ` +
+                    `The full node and the address of ${current.chain} do not work there.`),
+            options: { place: PLACES, choice: [...waysOf(isHidden), ...others.map(({ value, name, kind }) => ({
                 value: `pool ${value}`, words: kind === 'earlier' ?
                     `Return to ${name} (${value.slice(0, 6)})` : `Join the public pool ${name}` }))] },
-            values: { choice: 'invitation',
+            values: { choice: usual, ...(endsTrial ? { address: '' } : {}),
+                      ...(hasOtherCoin ? { place: 'url' } : {}),
                       ...withLocks(valuesOf(choice, typed, wrong, isHidden), settings.locked,
                                    { secret: valueOf(config, 'secret') !== '',
                                      rendezvous: valueOf(config, 'rendezvous') === '1' }),
@@ -157,9 +175,12 @@ export const pool = {
                       ...trustValue(typed.invitation),
                       ...(needsDaemon || choice === 'new' ? { url: '' } : {}),
                       ...(needsDaemon ? { user: '', password: '' } : {}) },
-            labels: { choice: 'Change the pool', url: choice === 'new' ?
+            labels: { choice: 'Change the pool', address: `Your ${real?.coin_name} address`,
+                      url: choice === 'new' ?
                 'For another coin: URL of its full node' : 'URL of a full node of the new pool’s coin' },
             hints: { ...hintsOf(choice, isHidden && chosen?.kind !== 'earlier'),
+                     address: 'Copy it from a real wallet. Your miner needs it as its user after the change.',
+                     place: typed.place === 'none' ? 'The dashboard helps you install one after the change.' : '',
                      url: choice === 'new' ? `Empty: the pool is on ${current.chain}.` :
                          'Empty: an earlier one, or that on the node’s machine.' } };
     },

@@ -262,3 +262,34 @@ WORLD_TEST(old_style_address_and_cashaddr_keep_their_own_payments_also_in_a_back
     assert_contains(payments_of(restored, address), "," COIN_DAEMON_CASH ",2101,");
     assert_null(strstr(payments_of(restored, address), "devchain"));
 }
+
+WORLD_TEST(test_coins_enter_no_file_with_real_ones_unless_they_are_named)
+{
+    struct owner owner = prepare(scene_prepare(world));
+    struct shoal *node = owner.scene.node;
+    const char *paid = owner_address(world, "devchain", "ana");
+    start(&owner);
+    scene_await_work(node);
+    find_block(node, "devchain", nullptr);
+    assert_contains(shoal_run(node, "payouts --csv"), paid);
+
+    // The identity of a test chain does not suffice there.
+    shoal_stop(node);
+    shoal_give_identity(node);
+    start(&owner);
+    assert_string_equal(
+        text_at(
+            post(&owner, "pool", world_text(world, "{'pool':'bitcoincash','address':'%s'}", paid))
+                .json,
+            "parameter"),
+        "address");
+    change(&owner, "bitcoincash", ",'place':'none'");
+    assert_string_equal(status_at(&owner, "pool.coin"), "BCH");
+    assert_null(strstr(shoal_run(node, "payouts --csv"), paid));
+    assert_null(strstr(shoal_run(node, "payouts --csv --all --format plain"), paid));
+    assert_int_equal(count_at(client_read(owner.admin, "payments"), "payments"), 0);
+    assert_contains(shoal_run(node, "payouts --csv --chain devchain --price 7"),
+                    world_text(world, "%s,7,", paid));
+    assert_contains(payments_of(node, paid), ",devchain,");
+    assert_int_not_equal(shoal_try(node, "payouts --csv --chain chipnet").status, 0);
+}

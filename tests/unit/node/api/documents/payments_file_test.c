@@ -195,7 +195,7 @@ UNIT_TEST(wrong_cursor_and_coin_without_an_address_are_explained, node_fixture_s
         answer_clear(&answer);
     }
     ask(&fixture->node, &answer, "{\"command\":\"payment_rows\",\"coin\":\"aux\"}");
-    assert_text_has(answer.root, "error", "need \"address\"");
+    assert_text_has(answer.root, "error", "needs \"address\"");
     answer_clear(&answer);
 }
 

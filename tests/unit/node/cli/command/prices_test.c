@@ -2,6 +2,7 @@
 #include "node/cli/command/prices.h"
 #include <stdio.h>
 #include <stdlib.h>
+#include "node/coin/prices.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/unit.h"
 #include "tests/support/utf16.h"
@@ -95,4 +96,19 @@ UNIT_TEST(file_in_utf16_needs_its_mark)
         assert_int_equal(coin_of(path, COIN_OWN), utf16_has_mark(form) ? COIN_OWN : -1);
     }
     test_folder_remove(&folder);
+}
+
+UNIT_TEST(price_is_void_only_on_a_public_test_network)
+{
+    for (size_t i = 0; chain_params_row(i) != nullptr; i++) {
+        const struct chain_params *chain = chain_params_row(i);
+        const struct command_chains chains = {{[COIN_OWN] = chain}};
+        struct prices prices = {.count = 0};
+        struct error error;
+        assert_true(coin_prices_read(
+            &prices, &(struct coin_prices_input){"400", "", chains.of, COIN_OWN}, &error));
+        assert_int_equal(prices.is_void,
+                         chain->code == CHAIN_CHIPNET || chain->code == CHAIN_TESTNET4);
+        prices_clear(&prices);
+    }
 }

@@ -118,3 +118,12 @@ UNIT_TEST(program_is_a_hint_while_the_blocks_fit_two_chains)
     assert_string_equal(hint("regtest", "/Bitcoin Cash Node:28.0.1/"), "bitcoincash-regtest");
     assert_string_equal(hint("bitcoincash", "/Satoshi:29.0.0(Bitcoin Cash Node)/"), "bitcoin");
 }
+
+// bchd gives that network the name of Bitcoin's testnet4, and it has the first block of chipnet.
+UNIT_TEST(testnet4_of_bitcoin_cash_is_neither_testnet4_nor_chipnet)
+{
+    const struct chain_params *chipnet = chain_params_by_name("chipnet");
+    const struct lineage lineage = check("testnet4", &(struct ids){{chipnet->first_block}}, 1000);
+    assert_string_equal(lineage_other_coin(&lineage), "Bitcoin Cash");
+    assert_false(lineage_has_name(chipnet, "testnet4") || lineage_has_name(chipnet, "test4"));
+}
