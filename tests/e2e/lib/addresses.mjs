@@ -6,6 +6,7 @@ import { sha256, sha256d } from './bytes.mjs';
 const FORMS = {
     bitcoin: { prefix: 'bc' },
     bitcoincash: { cashPrefix: 'bitcoincash' },
+    chipnet: { cashPrefix: 'bchtest' },
     regtest: { p2pkh: 0x6f, p2sh: 0xc4, prefix: 'bcrt' },
     'litecoin-regtest': { p2pkh: 0x6f, p2sh: 0x3a, prefix: 'rltc' },
     'bitcoincash-regtest': { cashPrefix: 'bchreg' },

@@ -101,7 +101,7 @@ export async function freePort() {
 function refusePublicRendezvous(args, env = {}) {
     const settings = [...args, ...Object.entries(env).flat()].join(' ').toLowerCase();
     const maySearch =
-        /pool[= ]((bitcoin|bitcoincash|litecoin|testnet4|chipnet)( |$)|shoal1)|rendezvous[= ]1( |$)/;
+        /pool[= ]((bitcoin(cash)?|litecoin|testnet4|chipnet)( |$)|shoal1)|rendezvous[= ]1( |$)/;
     const staysLocal = /rendezvous([= ]0( |$)|[-_]node[= ]127\.)/;
     if (args.includes('node') && maySearch.test(settings) && !staysLocal.test(settings) &&
         process.env[IN_OWN_NETWORK] === undefined)
