@@ -171,40 +171,54 @@ bool headers_check_run(const struct data_file *file)
                                      file->last - height, (file->last - height) / PERIOD);
 }
 
-static bool read_line(const struct data_file *file, struct words *words, uint32_t height,
+static bool read_line(const struct data_file *file, struct words *words, uint32_t *height,
                       uint8_t header[HEADER_SIZE])
 {
     char hex[2 * HEADER_SIZE + 1];
-    bool is_next = read_number(words, 10) == height;
+    uint32_t before = *height;
+    *height = read_number(words, 10);
     read_word(words, hex, sizeof hex);
-    return (is_next && !words->failed && hex_decode(hex, strlen(hex), header, HEADER_SIZE)) ||
-           data_file_fail(file, "the line of block %u is missing or malformed", height);
+    // A file whose name has its first height has no gaps.
+    bool is_in_order =
+        file->first == 0 ? *height > before : *height == (before == 0 ? file->first : before + 1);
+    return (is_in_order && !words->failed && hex_decode(hex, strlen(hex), header, HEADER_SIZE)) ||
+           data_file_fail(file, "the line after block %u is missing or malformed", before);
 }
 
 bool headers_check_lines(const struct data_file *file)
 {
     struct words words = words_of(file);
     uint8_t header[HEADER_SIZE];
-    uint32_t height = file->first;
+    uint32_t height = 0, valid_count = 0, easy_count = 0;
     struct pool pool;
-    struct walk walk;
+    struct walk walk = {};
     if (file->chain->bits_rule != BITS_ASERT || !pool_built_in_find(file->chain->name, &pool))
         return data_file_fail(file, "its chain needs ASERT and a built-in pool");
-    if (!read_line(file, &words, height, header))
-        return false;
-    walk_init(&walk, file, &(struct anchor){file->chain, height, 0, header});
-    bool is_good = true;
-    do {
-        height++;
-        is_good = read_line(file, &words, height, header) && add_header(&walk, header, nullptr);
+    while (has_word(&words) && *words.at == '#')
+        words.at += strcspn(words.at, "\n");
+    bool is_good = true, has_anchor = false;
+    while (is_good && has_word(&words)) {
+        is_good = read_line(file, &words, &height, header);
+        if (!is_good)
+            break;
+        if (walk.headers != nullptr && height == header_chain_best(walk.headers)->height + 1) {
+            is_good = add_header(&walk, header, nullptr);
+            valid_count++;
+            easy_count += chain_bits_are_easy(file->chain, fields_of(header).bits);
+        } else {
+            walk_clear(&walk);
+            walk_init(&walk, file, &(struct anchor){file->chain, height, 0, header});
+        }
+        has_anchor |= height == pool.anchor_height;
         if (is_good && height == pool.anchor_height &&
             memcmp(header, pool.anchor_header, HEADER_SIZE) != 0)
             is_good = data_file_fail(file, "block %u is not the built-in anchor", height);
-    } while (is_good && has_word(&words));
+    }
     walk_clear(&walk);
-    bool has_anchor = file->first < pool.anchor_height && pool.anchor_height <= height;
-    return is_good && data_file_pass(file, "%u headers are valid%s", height - file->first,
-                                     has_anchor ? ", and one is the built-in anchor" : "");
+    if (is_good && valid_count == 0)
+        return data_file_fail(file, "it has no header with its parent");
+    return is_good && data_file_pass(file, "%u headers are valid, %u of them easy%s", valid_count,
+                                     easy_count, has_anchor ? "; it has the built-in anchor" : "");
 }
 
 // The formula is checked for every period. A walk through each would take ten times as long as all

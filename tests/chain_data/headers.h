@@ -7,8 +7,9 @@
 
 // Consecutive headers of 80 bytes must be valid, with their proof of work.
 bool headers_check_run(const struct data_file *file);
-// Each line has a height and a header, of a chain whose bits depend on the parent alone. Headers
-// must be consecutive and valid, and match the built-in pool's anchor if they include its height.
+// Each line has a height and a header, of a chain whose bits depend on the parent alone. Each
+// header whose parent is on the line before must be valid. They must match the built-in pool's
+// anchor if they include its height.
 bool headers_check_lines(const struct data_file *file);
 // Each line has a chain, a height and a header. The headers must confirm the anchors of the
 // built-in pools, and the retargets between them.

@@ -8,6 +8,7 @@
 //                                   a period.
 //   bitcoin-cash/mainnet-FIRST.txt  Lines: height, header in hex. All must be valid, and the
 //                                   built-in anchor must be right.
+//   FOLDER/CHAIN-headers.txt        The same with gaps, and with comments after # at the beginning.
 //   anchor-headers.txt              Lines: chain, height, header in hex. The built-in anchors and
 //                                   the retargets must be right.
 //   litecoin-retargets.txt          A line per period: last height, its time, next bits. Each
@@ -34,6 +35,9 @@
 //   test/e2e/fixtures/bitcoin-cash-live/mainnet-recent.json: Bitcoin Cash headers from 969,694
 // - horizontalsystems/bitcoin-kit-android at 110018d5, 5b9ebaa3 and dd49bf46,
 //   MainNetBitcoinCash.checkpoint: Bitcoin Cash headers from 713,539, 808,354 and 944,476
+// - gcash/bchd at 0297534c, blockchain/testdata: chipnet headers 332,430 to 332,470
+// - CyberAshven/BitcoinCash-p2poolv2 at 36daff9b, its tests of ASERT: chipnet headers 329,000 and
+//   329,001
 // - rust-litecoin/rust-litecoin: Litecoin block 2,644,351, and regtest block 435
 // - decred/dcrdex, dex/networks: Litecoin testnet blocks 2,215,584, 2,215,586, 2,319,633 and
 //   2,321,749; Dogecoin blocks 371,469 and 4,193,723
@@ -68,6 +72,7 @@ static const struct form forms[] = {
     {"^" CHAIN "-retargets\\.txt$", headers_check_retargets},
     {"^" CHAIN "-times-(0)-" HEIGHT "\\.txt\\.gz$", headers_check_times},
     {"^" CHAIN "/mainnet-" HEIGHT "\\.txt$", headers_check_lines},
+    {"^[a-z-]+/" CHAIN "-headers\\.txt$", headers_check_lines},
     // The blocks of a testnet have the format and the subsidy of its main chain.
     {"^" CHAIN "-testnet-" HEIGHT "\\.block$", blocks_check},
     {"^" CHAIN "-" HEIGHT "\\.block$", blocks_check},
