@@ -26,7 +26,7 @@ static int64_t blocks_per_level(const struct clock_evidence *evidence, int64_t m
 // How far this median time may be ahead of a correct clock.
 static int64_t median_ahead_max_s(const struct clock_evidence *evidence, int64_t median_time)
 {
-    // On chains with cheap blocks their times prove little: testnet4 blocks are dated ahead on
+    // On chains with cheap blocks their times prove little: easy blocks are dated ahead on
     // purpose, and a regtest makes hundreds in a second.
     if (chain_has_cheap_blocks(evidence->chain))
         return BLOCK_AHEAD_S;

@@ -100,7 +100,7 @@ static void mint_header_times(const struct sharechain *chain, const struct mint_
                               const struct header_node *prev, struct mint *mint)
 {
     uint32_t time = spec->template_time != 0 ? spec->template_time : mint->info.time;
-    int64_t mark = chain_easy_mark(chain->pool->chain, prev->pace, prev->height + 1, prev->time);
+    int64_t mark = header_chain_easy_mark(chain->headers, prev);
     mint->header_time_min = header_chain_time_min(chain->headers, prev);
     mint->header_time_max = mint->info.time + HEADER_TIME_AHEAD_S;
     if (time < mint->header_time_min)

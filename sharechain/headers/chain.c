@@ -238,6 +238,16 @@ uint32_t header_chain_usual_bits(const struct header_chain *chain, const struct 
     return header_chain_required_bits(chain, parent, parent->time);
 }
 
+int64_t header_chain_easy_mark(const struct header_chain *chain, const struct header_node *parent)
+{
+    int64_t mark =
+        chain_easy_mark(chain->pool->chain, parent->pace, parent->height + 1, parent->time);
+    bool bits_change =
+        mark < UINT32_MAX && header_chain_required_bits(chain, parent, (uint32_t)mark + 1) !=
+                                 header_chain_usual_bits(chain, parent);
+    return bits_change ? mark : INT64_MAX;
+}
+
 // The earliest time of the first or last header of a period; 0 for other headers. BIP 54's limits
 // apply before its activation, too: a later time is valid either way.
 static int64_t period_time_min(const struct chain_params *params, const struct header_node *parent)

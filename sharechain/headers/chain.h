@@ -146,6 +146,9 @@ uint32_t header_chain_required_bits(const struct header_chain *chain,
 // The bits required of a child of parent that is no easy block.
 uint32_t header_chain_usual_bits(const struct header_chain *chain,
                                  const struct header_node *parent);
+// The last time at which a child of parent has its usual bits. INT64_MAX if a later one has them
+// too: at a retarget, at the lowest difficulty, and on a chain without easy blocks.
+int64_t header_chain_easy_mark(const struct header_chain *chain, const struct header_node *parent);
 // The earliest time of a child that coin daemons accept: after the median time of 11 headers. On
 // Bitcoin's chains, the first header of a period is at most two hours before its parent (BIP 54;
 // testnet4: ten minutes, BIP 94), and the last one is not before the first (BIP 54).

@@ -7,8 +7,8 @@
 
 // For help and messages.
 #define POOL_BUILT_IN_NAMES                                                                        \
-    "bitcoin, bitcoincash, litecoin, testnet4, chipnet, regtest, litecoin-regtest, "               \
-    "bitcoincash-regtest"
+    "bitcoin, bitcoincash, litecoin, testnet4, chipnet, "                                          \
+    "regtest, litecoin-regtest, bitcoincash-regtest"
 // The notice shown to the operator before or when a node joins a built-in pool.
 #define POOL_BUILT_IN_PUBLIC                                                                       \
     "Anyone can list the IP addresses of a public pool's nodes, including this one. Peers can "    \

@@ -374,8 +374,10 @@ static bool check_chain(const struct pool *pool, struct pool_error *error)
         return fail(error, "chain", "%s needs version = %u", chain->name, chain->pool_version_min);
     if (pool->anchor_height < chain->anchor_height_min)
         return fail(error, "anchor_height",
-                    "%u is from before today's rules of %s; the lowest valid height is %u",
-                    pool->anchor_height, chain->name, chain->anchor_height_min);
+                    "%u is from before today's rules of %s; valid: %s from %u on",
+                    pool->anchor_height, chain->name,
+                    chain->allows_any_anchor ? "any height" : "a multiple of 2016",
+                    chain->anchor_height_min);
     bool has_prev_time = chain->retarget_reaches_before && pool->anchor_height > 0;
     return pool->anchor_prev_time == 0 || has_prev_time ||
            fail(error, "anchor_prev_time", "%u, but it must be %s", pool->anchor_prev_time,

@@ -169,15 +169,22 @@ static bool rivals_best_link(const struct sharechain *chain, const struct link *
            target_of(bits) <= 2 * target_of(best_at(chain, anchor->height + 1)->bits);
 }
 
+// An easy block proves no work. Nor does one on a cheap branch, which easy blocks can begin, so the
+// best header sets the measure.
+static bool is_costly_block(const struct sharechain *chain, const struct copy *copy)
+{
+    const struct header_chain *headers = chain->headers;
+    return target_bits_are_met(&copy->pow, header_decode(copy->share->header).bits) &&
+           (!chain->pool->chain->has_easy_blocks ||
+            target_bits_are_met(&copy->pow,
+                                header_chain_usual_bits(headers, header_chain_best(headers))));
+}
+
 static bool is_worth_keeping(const struct sharechain *chain, const struct copy *copy,
                              struct link *anchor, const struct header_node *prev)
 {
     uint32_t bits = copy->share->info.link_bits;
-    struct header header = header_decode(copy->share->header);
-    // A block of testnet4's minimum difficulty proves no work.
-    if (target_bits_are_met(&copy->pow, header.bits) &&
-        (!chain->pool->chain->has_easy_blocks ||
-         target_bits_are_met(&copy->pow, header_chain_plain_bits(chain->headers, prev))))
+    if (is_costly_block(chain, copy))
         return true;
     bool is_link = target_bits_are_met(&copy->pow, bits);
     if (is_link && link_would_be_best(chain, anchor, bits, &copy->id))

@@ -19,6 +19,7 @@ struct luck_span {
     int64_t length_s; // 0: all
     int64_t since;
     uint64_t found, found_here;
+    uint64_t easy; // of the found blocks; they need no luck
     double expected, luck;
 };
 
@@ -33,7 +34,8 @@ static const struct column span_columns[] = {
     COLUMN("expected", luck_span, expected, ESTIMATE,
            "Blocks that the credited work finds on average.", .head = "expected"),
     COLUMN("luck", luck_span, luck, ESTIMATE,
-           "Found blocks divided by expected ones; null: no credited work, or regtest.",
+           "Found blocks divided by expected ones, without the easy blocks of a test network; "
+           "null: no credited work, or regtest.",
            .null = IF_UNSET, .head = "luck"),
 };
 static const struct schema span_schema = SCHEMA(luck_span, span_columns);
@@ -47,9 +49,8 @@ static double block_work_at(const struct document_sources *sources, const struct
     const struct header_node *header = header_chain_find(headers, &link->tip);
     if (header == nullptr)
         return 0;
-    return ledger_block_work(header_is_last_slow(header)
-                                 ? header_chain_required_bits(headers, header, header->time)
-                                 : header->usual_bits);
+    return ledger_block_work(header_is_last_slow(header) ? header_chain_usual_bits(headers, header)
+                                                         : header->usual_bits);
 }
 
 static bool is_in_same_spans(const struct luck_span *spans, size_t spans_count,
@@ -93,7 +94,9 @@ static void add_found(const struct document_sources *sources, struct luck_span *
         const struct ledger_block *block = blocks.items[i];
         bool is_here = block_is_found_here(block) && ledger_has_pool_share(block);
         for (size_t j = 0; j < spans_count; j++) {
-            spans[j].found += ledger_is_pool_block(block) && block->time >= spans[j].since ? 1 : 0;
+            bool is_found = ledger_is_pool_block(block) && block->time >= spans[j].since;
+            spans[j].found += is_found;
+            spans[j].easy += is_found && chain_bits_are_easy(sources->pool->chain, block->bits);
             spans[j].found_here += is_here && block->find.found_at >= spans[j].since ? 1 : 0;
         }
     }
@@ -125,7 +128,8 @@ static void put_spans(struct sink *sink, const void *)
     add_found(sources, spans, count);
     double work = view_income(sources->view).block.work;
     for (size_t i = 0; i < count; i++) {
-        spans[i].luck = odds_luck((double)spans[i].found, spans[i].expected, work);
+        spans[i].luck =
+            odds_luck((double)(spans[i].found - spans[i].easy), spans[i].expected, work);
         SINK_PUT(sink, &spans[i]);
     }
 }

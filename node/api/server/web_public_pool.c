@@ -136,7 +136,8 @@ static void answer_network(void *context, const struct api_call *call, struct ht
     const struct chain_params *chain = sources->pool->chain;
     const struct block_template *work = view_work(sources->view).templates[COIN_OWN];
     struct u256 target;
-    if (work == nullptr || !target_expand(work->bits, &target)) {
+    if (work == nullptr ||
+        !target_expand(view_usual_bits(sources->view, &work->prev, work->bits), &target)) {
         http_reply_fail(reply, 503, nullptr,
                         "The full node has not supplied work yet. Try again later.");
         return;

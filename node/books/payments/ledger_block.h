@@ -143,8 +143,9 @@ struct ledger_block {
     bool is_link;
     uint32_t bits;        // with COIN_AUX, only the share vouches for them
     double work_expected; // hashes needed on average for such a block
-    // With COIN_OWN: work credited by the pool since its previous block; 0 or less: unknown. For a
-    // fast block, work on slow blocks counts a tenth, in proportion to its chance.
+    // With COIN_OWN: work credited by the pool since its previous block; 0 or less: unknown, or an
+    // easy block. For a fast block, work on slow blocks counts a tenth, in proportion to its
+    // chance.
     double work_done;
 
     struct block_find find;

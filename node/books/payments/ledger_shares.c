@@ -57,6 +57,12 @@ static bool find_anchor(const struct ledger *ledger, const struct hash256 *share
            sharechain_link(ledger->chain, &view.anchor, anchor);
 }
 
+// An easy block needs no luck, so it has none, and ends no round of work.
+static bool is_easy(const struct ledger *ledger, const struct ledger_block *block)
+{
+    return chain_bits_are_easy(sharechain_pool(ledger->chain)->chain, block->bits);
+}
+
 // The work credited from the pool's last block below this height up to a link; below 0 if unknown.
 static double work_since_last(const struct ledger *ledger, int64_t height,
                               const struct link_view *until)
@@ -65,7 +71,7 @@ static double work_since_last(const struct ledger *ledger, int64_t height,
     struct link_view since;
     for (size_t i = coin_book_index(book, height); i > 0; i--) {
         const struct ledger_block *last = book->blocks.items[i - 1];
-        if (!ledger_is_pool_block(last) || last->state == BLOCK_ORPHANED)
+        if (!ledger_is_pool_block(last) || last->state == BLOCK_ORPHANED || is_easy(ledger, last))
             continue;
         if (!find_anchor(ledger, &last->id, &since) ||
             u256_compare(&since.credits_to, &until->credits_to) > 0)
@@ -80,7 +86,7 @@ static double find_work_done(const struct ledger *ledger, const struct ledger_bl
                              struct pace pace)
 {
     struct link_view anchor;
-    if (!find_anchor(ledger, &block->id, &anchor))
+    if (is_easy(ledger, block) || !find_anchor(ledger, &block->id, &anchor))
         return -1;
     double all = work_since_last(ledger, block->height, &anchor);
     double fast = fmin(all, ledger_fast_work(ledger, &anchor));

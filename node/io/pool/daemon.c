@@ -138,6 +138,8 @@ static bool check_chain(struct rpc_client *client, struct pool_daemon_state *sta
     if (!json_to_i64(json_get(client->result, "blocks"), &state->height))
         return fail(client, "the reply to getblockchaininfo has no block count");
     (void)json_to_double(json_get(client->result, "difficulty"), &state->difficulty);
+    if (chain->has_easy_blocks && state->difficulty <= 1)
+        state->difficulty = 0; // an easy tip says nothing about the next blocks
     json_to_bool(json_get(client->result, "initialblockdownload"), &is_downloading);
     state->is_syncing =
         (is_downloading || state->height < chain->anchor_height_min) && !chain_is_toy(chain);

@@ -1,13 +1,13 @@
 // Block headers from peers. Each good header stays in the store for ever, and some cost next to
-// nothing: those of the minimum difficulty on testnet4, and forks of an old, easy part of a chain.
+// nothing: the easy blocks of test networks, and forks of an old, easy part of a chain.
 //
 // A header is free if it has real work, or if it extends the best header. The coin's rules tie the
 // length of one cheap branch to its times, and the clock limits these. All others come from two
 // budgets. One is reserved for headers on which a share or a link with work near the pool's target
 // builds, so that junk cannot keep them out. Headers of the own daemon do not pass through here.
 //
-// With ASERT, one late header makes all its descendants cheap: 78 days give difficulty 1. Neither
-// is accepted from peers, and nothing is remembered of them.
+// With ASERT, one late header makes all its descendants cheap: 78 days give difficulty 1. On the
+// main network, neither is accepted from peers, and nothing is remembered of them.
 #include "dht/network/network.h"
 #include "node/mining/chain_port/state.h"
 #include "node/coin/pow/target.h"
@@ -80,18 +80,25 @@ static bool claims_real_work(const struct chain_port *port, const struct offered
 
 // A header that is dated too far ahead must not become the highest, even if a budget covers it: the
 // height of the best header decides which work is recent. At a lower height it is harmless, and a
-// valid share may build on it.
-static bool is_too_early(const struct header_chain *known, const struct header *header,
-                         int64_t height, struct now now)
+// valid share may build on it. An easy header costs nothing, so a fast one gets no more lead than
+// daemons allow.
+static bool is_too_early(const struct chain_port *port, const struct offered_header *offered,
+                         struct now now)
 {
-    return (int64_t)header->time - wall_seconds(now.wall) > AHEAD_MAX_S &&
-           height > header_chain_best(known)->height;
+    bool is_easy = chain_bits_are_easy(port->pool->chain, offered->header.bits);
+    int64_t ahead_max_s =
+        AHEAD_MAX_S / (is_easy ? pace_blocks_per_level(offered->pace, offered->height) : 1);
+    return (int64_t)offered->header.time - wall_seconds(now.wall) > ahead_max_s &&
+           offered->height > header_chain_best(sharechain_headers(port->chain))->height;
 }
 
 // With ASERT, both the time and the target of a header are limited. A limit on the time alone
 // fails, because 78 days after the anchor is long past. A limit on the target alone would let a
 // cheap header become the best one, whose height decides which work is recent. The target of the
 // header's children is limited too, or every share on a header with a late time would be a block.
+//
+// Targets have no limit on a chain with easy blocks. Its true difficulty falls to 1 within a day if
+// only such blocks are found, and a node without a daemon must follow it there.
 static bool is_beyond_asert_limits(const struct chain_port *port,
                                    const struct offered_header *offered, struct now now)
 {
@@ -99,12 +106,15 @@ static bool is_beyond_asert_limits(const struct chain_port *port,
     const struct header *header = &offered->header;
     if (coin->bits_rule != BITS_ASERT)
         return false;
+    if ((int64_t)header->time - wall_seconds(now.wall) > ASERT_AHEAD_MAX_S)
+        return true;
+    if (coin->has_easy_blocks)
+        return false;
     uint32_t child_bits = retarget_asert_bits(coin, offered->pace, offered->height, header->time);
     struct difficulty anchor = of_one(header_chain_anchor(sharechain_headers(port->chain))->bits);
     struct difficulty own = of_level(header->bits, offered->pace, offered->height);
     struct difficulty child = of_level(child_bits, offered->pace, offered->height + 1);
-    return (int64_t)header->time - wall_seconds(now.wall) > ASERT_AHEAD_MAX_S ||
-           !is_as_hard(own, ASERT_EASIER_BITS, anchor) ||
+    return !is_as_hard(own, ASERT_EASIER_BITS, anchor) ||
            !is_as_hard(child, ASERT_EASIER_BITS, anchor);
 }
 
@@ -144,8 +154,7 @@ static bool is_within_limits(struct chain_port *port, const struct offered_heade
 {
     const struct header_chain *known = sharechain_headers(port->chain);
     struct header_budget *budget = &port->header_budget;
-    if (is_beyond_asert_limits(port, offered, now) ||
-        is_too_early(known, &offered->header, offered->height, now))
+    if (is_beyond_asert_limits(port, offered, now) || is_too_early(port, offered, now))
         return false;
     if (hash_equal(&offered->header.prev, &header_chain_best(known)->id) ||
         claims_real_work(port, offered))

@@ -11,6 +11,8 @@
 // Dogecoin's difficulty is about 0.4 times Litecoin's. With far easier bits, miners would get a
 // lower difficulty, and each of their shares would be recorded and handed over as a block.
 #define AUX_EASIER_BITS 6
+// How far the clocks of lender and borrower may differ at the mark of easy blocks.
+#define MARK_SLACK_S 60
 
 static bool follows_own_rules(const struct sharechain *chain, const struct header_node *prev,
                               const struct block_template *lent)
@@ -33,6 +35,17 @@ static bool borrower_check_is_old(const struct sharechain *chain, const struct h
     return header_node_leads(header_chain_best(headers), node, BEHIND_LEVELS_MAX);
 }
 
+// Jobs stay on the template's side of the mark of easy blocks. A time far after the clock would
+// make their blocks invalid, and one far before it would leave miners no room to roll.
+static bool fits_clock(const struct header_chain *headers, const struct header_node *prev,
+                       const struct block_template *lent, int64_t clock)
+{
+    int64_t mark = header_chain_easy_mark(headers, prev);
+    if (lent->time > mark)
+        return clock + MARK_SLACK_S > mark;
+    return clock <= mark || (clock - MARK_SLACK_S <= mark && lent->min_time <= mark);
+}
+
 static struct loan_check check_own(const struct borrower_evidence *evidence,
                                    const struct block_template *lent)
 {
@@ -44,10 +57,8 @@ static struct loan_check check_own(const struct borrower_evidence *evidence,
         return (struct loan_check){.verdict = LOAN_LACKS_HEADER, .prev = lent->prev};
     if (prev == nullptr || !follows_own_rules(evidence->chain, prev, lent))
         return (struct loan_check){.verdict = LOAN_INVALID};
-    // On testnet4 the bits depend on the time, and jobs have the time of this node.
-    uint32_t clock = (uint32_t)wall_seconds(evidence->now.wall);
     const struct header_node *best = header_chain_best(headers);
-    if (lent->bits != header_chain_required_bits(headers, prev, clock))
+    if (!fits_clock(headers, prev, lent, wall_seconds(evidence->now.wall)))
         return (struct loan_check){.verdict = LOAN_UNUSABLE};
     bool is_behind = u256_compare(&prev->chainwork, &best->chainwork) < 0;
     return (struct loan_check){.verdict = is_behind ? LOAN_BEHIND : LOAN_CURRENT,

@@ -16,6 +16,24 @@ static bool has_more_work(const struct header_node *a, const struct header_node 
     return u256_compare(&a->chainwork, &b->chainwork) > 0;
 }
 
+static size_t count_followers(const struct header_node *header, const struct hash256 *tips,
+                              size_t count)
+{
+    size_t followers = 0;
+    for (size_t i = 0; i < count; i++)
+        followers += hash_equal(&tips[i], &header->id);
+    return followers;
+}
+
+// Any peer can make an easy header that has no block, so it also needs more followers.
+static bool replaces(const struct pool *pool, const struct header_node *tip,
+                     const struct header_node *followed, const struct hash256 *tips, size_t count)
+{
+    return has_more_work(tip, followed) &&
+           (!chain_bits_are_easy(pool->chain, tip->bits) ||
+            count_followers(tip, tips, count) > count_followers(followed, tips, count));
+}
+
 static const struct header_node *follow(struct empty_choice *choice, const struct sharechain *chain,
                                         const struct hash256 *tips, size_t count, struct now now)
 {
@@ -36,7 +54,7 @@ static const struct header_node *follow(struct empty_choice *choice, const struc
             choice->has_old_tip = true;
             continue;
         }
-        if (followed != nullptr && tip != followed && !has_more_work(tip, followed))
+        if (followed != nullptr && tip != followed && !replaces(pool, tip, followed, tips, count))
             continue;
         followed = tip;
         choice->followed = tip->id;
@@ -54,10 +72,12 @@ const struct header_node *borrower_empty_choose(struct empty_choice *choice,
     const struct header_node *best = header_chain_best(sharechain_headers(chain));
     if (followed == nullptr)
         return nullptr;
-    // Further headers do not prolong the minute: on testnet4 they cost next to nothing.
+    // Further headers do not prolong the minute, because they may all lack their blocks.
+    const struct pool *pool = sharechain_pool(chain);
     if (!choice->is_led)
         choice->led_since = now.mono;
-    choice->is_led = has_more_work(best, followed) && !is_old(sharechain_pool(chain), best, now);
+    choice->is_led = has_more_work(best, followed) && !is_old(pool, best, now) &&
+                     !chain_bits_are_easy(pool->chain, best->bits);
     bool is_new = !mono_is_due(mono_after(choice->led_since, EMPTY_FOLLOWED_MS), now);
     return choice->is_led && is_new ? best : followed;
 }

@@ -8,6 +8,9 @@
 //   2. the best header, for the first minute in which it leads the followed ones;
 //   3. the followed header with the most work; of equal ones the first.
 //
+// An easy header proves no work. Rule 2 leaves it out, and by rule 3 it replaces a header only if
+// more templates follow it.
+//
 // A header whose time is two hours ago does not count: the node may be cut off from the chain.
 #ifndef SHOAL_NODE_MINING_LOANS_BORROWER_EMPTY_H
 #define SHOAL_NODE_MINING_LOANS_BORROWER_EMPTY_H

@@ -45,7 +45,7 @@ void lent_templates_retire(struct lent_templates *lent, struct mono_time now)
     lent_templates_expire(lent, now);
 }
 
-// On testnet4 the bits of the next block change with the time.
+// The bits change with the time if the next block becomes an easy one.
 static bool is_same_block(const struct block_template *a, const struct block_template *b)
 {
     return hash_equal(&a->prev, &b->prev) && a->bits == b->bits;

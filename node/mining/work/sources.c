@@ -25,6 +25,7 @@ void sources_template_changed(void *context, struct block_template *block_templa
     block_template_hold(block_template);
     sources_drop_own(sources);
     sources->own = block_template;
+    sources->own_at = net_loop_now(sources->daemons->core->loop).mono;
     sources->is_new_block |= is_new_block;
     sources->has_failed_since = false;
     error_clear(&sources->expiry);
@@ -101,6 +102,23 @@ static enum peers_offer look_at_peers(const struct coin_sources *sources, struct
                                                                            : PEERS_OFFER_AHEAD;
 }
 
+// When the daemon's clock passes the mark after which the block of its template is an easy one. It
+// announces no new template then, and the jobs of the old one cannot have a later time.
+static struct mono_time becomes_easy_at(const struct coin_sources *sources)
+{
+    const struct node_core *core = sources->daemons->core;
+    const struct block_template *own = sources->own;
+    if (!core->pool->chain->has_easy_blocks || own == nullptr || own->is_provisional ||
+        sources->own_at.ms == MONO_NEVER.ms)
+        return MONO_NEVER;
+    const struct header_chain *headers = sharechain_headers(core->sharechain);
+    const struct header_node *prev = header_chain_find(headers, &own->prev);
+    int64_t mark = prev != nullptr ? header_chain_easy_mark(headers, prev) : INT64_MAX;
+    return mark == INT64_MAX || own->time > mark
+               ? MONO_NEVER
+               : mono_after(sources->own_at, 1000 * (mark + 1 - own->time));
+}
+
 struct coin_facts sources_look(struct coin_sources *sources, struct now now)
 {
     const struct chain_behind *behind = &sources->daemons->behind;
@@ -132,6 +150,10 @@ struct chosen_template sources_follow(struct coin_sources *sources, const struct
     enum coin coin = sources->daemons->coin;
     const struct chosen_template own = {sources->own, sources->is_new_block};
     sources->is_new_block = false;
+    if (mono_is_due(becomes_easy_at(sources), now)) {
+        sources->own_at = MONO_NEVER;
+        backend_refresh(sources->daemons->backend);
+    }
     if (plan->seeks_peers && !sources->seeks_peers)
         sources->untried_until = mono_after(now.mono, FIRST_LOAN_MS);
     sources->seeks_peers = plan->seeks_peers;
@@ -145,7 +167,8 @@ struct chosen_template sources_follow(struct coin_sources *sources, const struct
 
 struct mono_time sources_deadline(const struct coin_sources *sources, struct now now)
 {
-    return mono_min(mono_is_due(sources->starting_until, now) ? MONO_NEVER
-                                                              : sources->starting_until,
-                    mono_is_due(sources->untried_until, now) ? MONO_NEVER : sources->untried_until);
+    struct mono_time next =
+        mono_min(mono_is_due(sources->starting_until, now) ? MONO_NEVER : sources->starting_until,
+                 mono_is_due(sources->untried_until, now) ? MONO_NEVER : sources->untried_until);
+    return mono_min(next, becomes_easy_at(sources));
 }

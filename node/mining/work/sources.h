@@ -19,6 +19,7 @@ struct coin_sources {
     const struct blocks_handed *handed;
     // State
     struct block_template *own; // the daemons' newest, or a provisional one; nullptr: none
+    struct mono_time own_at;    // when it came; MONO_NEVER once the next one is requested
     bool is_new_block;          // the daemons have reported a block since the last sources_follow
     bool has_failed_since;      // all daemons have failed since `own` came
     struct error expiry;        // why `own` has expired; empty if it has not

@@ -242,6 +242,7 @@ static struct mint *make_mint(struct node_work *work, bool wants_aux, bool *lack
     struct mint_spec spec = {
         .prev = block_template->prev,
         .coinbase_value = block_template->coinbase_value,
+        .template_time = block_template->time,
         .has_witness = block_template->has_witness,
         .witness_commitment = block_template->witness_commitment,
         .now = net_loop_now(work->core->loop).wall,
@@ -279,9 +280,8 @@ static bool template_agrees(const struct node_work *work, const struct mint *min
     return mint->height == block_template->height && mint->header_bits == block_template->bits;
 }
 
-// On testnet4 a template expires 20 minutes after the last block, when the minimum difficulty
-// applies. The next template has the new bits. The work that miners have stays valid for its range
-// of times.
+// The template has other bits or another height than the headers require. The work that miners have
+// stays valid while the node asks for the next one.
 static void wait_for_template(struct node_work *work, const struct mint *mint)
 {
     const struct block_template *block_template = work->block_template;
@@ -289,7 +289,7 @@ static void wait_for_template(struct node_work *work, const struct mint *mint)
     if (work->stale_since.ms == MONO_NEVER.ms)
         work->stale_since = now;
     if (block_template_is_borrowed(block_template)) { // a lender cannot be asked for a new one
-        stop_if_stale(work, "the borrowed template has expired");
+        stop_if_stale(work, "the borrowed template does not match the headers");
         return;
     }
     backend_refresh(work->coins[COIN_OWN].daemons.backend);
@@ -379,7 +379,9 @@ static void serve(struct node_work *work, struct node_workbase *base)
     work->is_template_new = false;
     work->has_daemon_rules = work_disagrees(work);
     merged_serve(work->merged, base->aux_template, &stratum_work);
-    stratum_work.is_urgent |= work->is_loan_broken;
+    // When the block becomes an easy one, miners that roll the time must leave their jobs.
+    bool has_new_bits = !is_new_block && work->mint->header_bits != mint->header_bits;
+    stratum_work.is_urgent |= work->is_loan_broken || has_new_bits;
     work->is_loan_broken = false;
     work->prev = block_template->prev;
     work->stale_since = MONO_NEVER;

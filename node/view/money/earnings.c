@@ -5,6 +5,7 @@
 #include "node/view/work/chain.h"
 #include "node/view/work/choice.h"
 #include "node/view/work/hashrate.h"
+#include "node/view/work/work.h"
 #include "node/view/state.h"
 
 #define GAIN_MIN      1.1 // a smaller gain by a pool is within the noise of the hashrates
@@ -23,7 +24,9 @@ static struct odds_block mined_block(const struct view *view, enum coin coin)
     if (mint == nullptr)
         return (struct odds_block){0, 0};
     bool is_aux = coin == COIN_AUX;
-    return (struct odds_block){ledger_block_work(is_aux ? mint->aux_work.bits : mint->header_bits),
+    uint32_t bits =
+        is_aux ? mint->aux_work.bits : view_usual_bits(view, &mint->prev, mint->header_bits);
+    return (struct odds_block){ledger_block_work(bits),
                                (double)(is_aux ? mint->aux_work.value : mint->coinbase_value)};
 }
 
@@ -31,7 +34,8 @@ double view_network_difficulty(const struct view *view)
 {
     const struct mint *mint = view->mining->work.mint;
     struct u256 target;
-    if (mint == nullptr || !target_expand(mint->header_bits, &target))
+    if (mint == nullptr ||
+        !target_expand(view_usual_bits(view, &mint->prev, mint->header_bits), &target))
         return 0;
     return target_to_difficulty(&target, pow_algorithm(view->pool->chain->pow));
 }
@@ -82,8 +86,8 @@ static struct odds_block estimate_block(const struct view *view, enum coin coin)
     const struct header_node *best = header_chain_best(headers);
     bool is_fast = pace_is_fast(best->pace, best->height + 1);
     // The bits of the period may be those of a slow block, which has ten times the subsidy.
-    uint32_t bits = is_fast ? header_chain_required_bits(headers, best, best->time)
-                            : header_chain_plain_bits(headers, best);
+    uint32_t bits =
+        is_fast ? header_chain_usual_bits(headers, best) : header_chain_plain_bits(headers, best);
     // A new node has only the pool's anchor, which can be older than the fast blocks.
     uint32_t fast_time = view->pool->chain->fast_time;
     bool is_outdated = !pace_is_set(best->pace) && fast_time != 0 &&

@@ -7,7 +7,7 @@
 #include "node/view/money/odds.h"
 #include "sharechain/sharechain.h"
 
-// Difficulty of the block being mined, on the scale of shares; 0 without work.
+// Usual difficulty of the block being mined, on the scale of shares; 0 without work.
 double view_network_difficulty(const struct view *view);
 // Average income of a hashrate.
 double view_sats_per_day(const struct view *view, enum coin coin, double hashrate);

@@ -161,6 +161,16 @@ static void explain_job(const struct view *view, const struct mint *mint, char *
                  payout_plan_count(mint->plan) == 1 ? " for its" : "es for their");
 }
 
+uint32_t view_usual_bits(const struct view *view, const struct hash256 *prev, uint32_t bits)
+{
+    if (!chain_bits_are_easy(view->pool->chain, bits))
+        return bits;
+    const struct header_chain *headers = sharechain_headers(view->core->sharechain);
+    const struct header_node *parent = header_chain_find(headers, prev);
+    return header_chain_usual_bits(headers,
+                                   parent != nullptr ? parent : header_chain_best(headers));
+}
+
 // The average time in which the pool finds a block with these bits; 0: unknown bits.
 static double expected_s(const struct view *view, enum coin coin, uint32_t bits)
 {
@@ -198,6 +208,9 @@ bool view_job(const struct view *view, struct view_job *job)
     if (mint == nullptr || hash_is_zero(&view->mining->work.prev) ||
         view_choice_is_in_reserve(view, COIN_OWN))
         return false;
+    uint32_t bits = block_template == nullptr
+                        ? 0
+                        : view_usual_bits(view, &block_template->prev, block_template->bits);
     *job = (struct view_job){
         .height = mint->height,
         .prev = mint->prev,
@@ -210,8 +223,7 @@ bool view_job(const struct view *view, struct view_job *job)
         .is_detached = mint->is_detached && !mint->is_alone,
         .is_alone = mint->is_alone,
         .has_blocks_left = mint->is_solo && !mint->is_detached,
-        .expected_s =
-            expected_s(view, COIN_OWN, block_template == nullptr ? 0 : block_template->bits),
+        .expected_s = expected_s(view, COIN_OWN, bits),
         .has_aux = mint->has_aux_work,
     };
     if (job->has_blocks_left)

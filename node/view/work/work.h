@@ -14,6 +14,9 @@ struct view_work {
     int64_t behind_ms; // since a new block appeared that has no work yet; else 0
 };
 struct view_work view_work(const struct view *view);
+// The bits for estimates, given those of a block on `prev`. An easy block lasts only a moment, so
+// the bits that it would usually have take its place.
+uint32_t view_usual_bits(const struct view *view, const struct hash256 *prev, uint32_t bits);
 
 // The payouts of the next block of one coin.
 struct view_next_block {

@@ -196,8 +196,8 @@ def make_chipnet_header_bits(random: Random) -> Fields:
     anchor = {"anchor_height": height, "anchor_time": start, "anchor_bits": bits}
     line = {"anchor_prev_time": 0, "spacing": 600, "n": count, "times": times}
     asked = {"ask_times": [time + late for late in (120, 121, 1200, 1201)]}
-    case = {"kind": "headers", "chain": "chipnet", "expect": {"bits": dict.fromkeys(times)}}
-    case |= anchor | line | asked
+    case: Fields = {"kind": "headers", "chain": "chipnet"} | anchor | line | asked
+    case["expect"] = {"bits": dict.fromkeys(times)}
     return case | {"given_bits": draw_other_rule(random, case)}
 
 

@@ -127,6 +127,20 @@ UNIT_TEST(testnet4_retarget_scales_the_first_bits_of_the_period)
     close_chain(&f);
 }
 
+UNIT_TEST(mark_of_easy_blocks_exists_only_where_it_changes_the_bits)
+{
+    struct fixture f;
+    open_chain(&f, "testnet4", PERIOD, 0x1c123456);
+    const struct header_node *node = extend_by(&f, header_chain_anchor(f.chain), PERIOD - 2, 400);
+    assert_int_equal(header_chain_easy_mark(f.chain, node), node->time + 1200);
+    assert_int_equal(header_chain_easy_mark(f.chain, extend_by(&f, node, 1, 400)), INT64_MAX);
+    close_chain(&f);
+    // This anchor is years behind its schedule, so each block has the lowest difficulty.
+    open_chain(&f, "chipnet", 116928, 0x1d00ffff);
+    assert_int_equal(header_chain_easy_mark(f.chain, header_chain_anchor(f.chain)), INT64_MAX);
+    close_chain(&f);
+}
+
 // BIP 54. The first header of the second period is dated two weeks ahead.
 static void assert_time_limits(const char *chain, uint32_t bits, size_t period, bool has_limits)
 {

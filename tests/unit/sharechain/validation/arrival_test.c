@@ -154,6 +154,12 @@ UNIT_TEST(header_time_of_testnet4_stays_on_its_side_of_the_twenty_minutes)
     mint = mint_of(&node, spec_of(&(struct pair){.clock_s = exception + 1}, &node));
     assert_int_equal(mint->header_time_min, exception + 1);
     mint_release(mint);
+    // A template with another clock decides.
+    struct mint_spec spec = spec_of(&(struct pair){.clock_s = exception + 30}, &node);
+    spec.template_time = (uint32_t)exception;
+    mint = mint_of(&node, spec);
+    assert_int_equal(mint->header_time_max, exception);
+    mint_release(mint);
     port_node_close(&node);
 }
 

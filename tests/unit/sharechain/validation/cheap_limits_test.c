@@ -84,6 +84,27 @@ VERSION_TEST(block_is_kept_unless_it_has_the_minimum_difficulty_of_testnet4, 3)
     pair_close(&pair);
 }
 
+// On a branch with the lowest difficulty, each share would be a block that is not even late.
+VERSION_TEST(block_on_a_cheap_branch_of_chipnet_is_not_kept, 3)
+{
+    struct pair pair;
+    struct sharechain *chain = open_without_budget(&pair, state);
+    const struct pool *own = chain->pool;
+    struct pool chipnet = *own;
+    chipnet.chain = chain_params_by_name("chipnet");
+    const struct share share =
+        share_of(chain, &(struct offer){.anchor = chain->genesis, .is_block = true});
+    struct header_node cheap = *header_chain_best(chain->headers);
+    cheap.bits = cheap.usual_bits = cheap.period_bits = EASY_BITS;
+    struct copy copy = {.share = &share, .source = 9, .size = 1000};
+    memset(copy.pow.bytes, 0xff, sizeof copy.pow.bytes);
+    copy.pow.bytes[31] = 0xfe;
+    chain->pool = &chipnet;
+    assert_false(cheap_admit_share(chain, &copy, chain->genesis, &cheap));
+    chain->pool = own;
+    pair_close(&pair);
+}
+
 VERSION_TEST(stored_link_needs_no_budget, 3)
 {
     struct pair pair;

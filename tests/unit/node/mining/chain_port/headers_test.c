@@ -175,6 +175,7 @@ static const struct header_node *open_asert_at(struct scene *scene, uint32_t anc
     scene_open(scene, anchor_bits);
     const struct header_node *anchor = best_of(&scene->peer);
     scene->params.bits_rule = BITS_ASERT;
+    scene->params.has_easy_blocks = false;
     scene->params.asert = (struct asert_schedule){
         .bits = anchor->bits, .time = anchor->time, .half_life_s = HALF_LIFE_S};
     return anchor;
@@ -223,6 +224,39 @@ UNIT_TEST(asert_header_far_easier_than_the_anchor_comes_only_from_the_daemon)
 
 // The late header has the anchor's bits. Each share on it would be a block, and blocks are kept and
 // recorded whatever they cost.
+UNIT_TEST(asert_chain_with_easy_blocks_is_followed_down_to_the_lowest_difficulty)
+{
+    struct scene scene;
+    const struct header_node *header = open_asert(&scene);
+    scene.params.has_easy_blocks = true;
+    scene.clock_s += 20 * HALF_LIFE_S;
+    header = mine(&scene, header, 20 * HALF_LIFE_S);
+    assert_int_equal(give(&scene, header->bytes, 1), VERDICT_VALID);
+    const struct header_node *child = mine(&scene, header, 1);
+    assert_int_equal(child->usual_bits, EASY_BITS);
+    assert_int_equal(give(&scene, child->bytes, 1), VERDICT_VALID);
+    // The clock still limits a branch that is not the highest.
+    assert_int_equal(give(&scene, mine(&scene, header, 10801)->bytes, 1), VERDICT_IGNORED);
+    scene_close(&scene);
+}
+
+UNIT_TEST(easy_fast_header_is_at_most_twelve_minutes_ahead)
+{
+    struct scene scene;
+    const struct header_node *anchor = open_asert(&scene);
+    scene.params.has_easy_blocks = true;
+    scene.params.fast_time = anchor->time + 1;
+    const struct header_node *last_slow = mine(&scene, anchor, 600);
+    scene.clock_s = last_slow->time;
+    assert_int_equal(give(&scene, last_slow->bytes, 1), VERDICT_VALID);
+    assert_int_equal(give(&scene, mine(&scene, last_slow, 721)->bytes, 1), VERDICT_IGNORED);
+    const struct header_node *easy = mine(&scene, last_slow, 720);
+    assert_int_equal(easy->bits, EASY_BITS);
+    assert_int_equal(give(&scene, easy->bytes, 1), VERDICT_VALID);
+    assert_int_equal(give(&scene, mine(&scene, easy, 120)->bytes, 1), VERDICT_VALID); // it has work
+    scene_close(&scene);
+}
+
 UNIT_TEST(asert_header_whose_children_are_cheap_is_ignored)
 {
     struct scene scene;

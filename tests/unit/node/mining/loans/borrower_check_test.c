@@ -161,9 +161,33 @@ UNIT_TEST(bits_of_another_time_are_no_fault_on_testnet4, set_up, tear_down)
     struct headers *headers = *state;
     use_testnet4_rules(headers);
     const struct block_template earlier = good(headers, COIN_OWN);
-    headers->clock_s += 1200;
+    headers->clock_s += 1260;
     assert_int_equal(check(headers, COIN_OWN, &earlier).verdict, LOAN_UNUSABLE);
     ASSERT_VERDICT(COIN_OWN, bits, EASY_BITS, LOAN_CURRENT);
+}
+
+// The verdict on a template with these times, all in seconds after the mark of easy blocks.
+static enum loan_verdict judge_at_mark(struct headers *headers, int clock_s, int time_s, int min_s)
+{
+    int64_t mark = headers->tip->time + 1200;
+    struct block_template lent = good(headers, COIN_OWN);
+    headers->clock_s = mark + clock_s;
+    lent.time = (uint32_t)(mark + time_s);
+    lent.min_time = (uint32_t)(mark + min_s);
+    lent.bits = time_s > 0 ? EASY_BITS : HARD_BITS;
+    return check(headers, COIN_OWN, &lent).verdict;
+}
+
+UNIT_TEST(clocks_may_differ_by_a_minute_at_the_mark_of_easy_blocks, set_up, tear_down)
+{
+    struct headers *headers = *state;
+    use_testnet4_rules(headers);
+    assert_int_equal(judge_at_mark(headers, 60, 0, -1000), LOAN_CURRENT);
+    assert_int_equal(judge_at_mark(headers, 61, 0, -1000), LOAN_UNUSABLE);
+    assert_int_equal(judge_at_mark(headers, -59, 1, -1000), LOAN_CURRENT);
+    assert_int_equal(judge_at_mark(headers, -60, 1, -1000), LOAN_UNUSABLE);
+    // No time would be left for a share.
+    assert_int_equal(judge_at_mark(headers, 1, 0, 1), LOAN_UNUSABLE);
 }
 
 UNIT_TEST(auxiliary_template_must_fit_into_a_share, set_up, tear_down)
