@@ -11,12 +11,6 @@
 #define SATS_PER_COIN UINT64_C(100000000)
 #define MEDIAN_BLOCKS 11
 
-// The reference block of aserti3-2d.
-#define ASERT_HEIGHT      661647
-#define ASERT_BITS        0x1804dafe
-#define ASERT_PARENT_TIME 1605447844
-#define ASERT_HALF_LIFE_S 172800
-
 struct mainnet_block mainnet_header_read(struct reader *reader)
 {
     struct mainnet_block block = {};
@@ -82,7 +76,7 @@ struct mainnet_block *mainnet_chain_append(struct mainnet_chain *chain, struct m
     chain->blocks[chain->count++] = added;
     map_set(chain->by_id, &block.id, added);
     if (chain->has_upgrade && chain->last_slow == 0 &&
-        mainnet_median_time(chain) >= MAINNET_FAST_TIME)
+        mainnet_median_time(chain) >= chain->coin->fast_time)
         chain->last_slow = block.height;
     return added;
 }
@@ -105,7 +99,9 @@ static void write_coinbase(struct buffer *out, int64_t height)
 void mainnet_chain_mine(struct mainnet_chain *chain, int64_t time)
 {
     uint8_t bytes[MAINNET_HEADER_SIZE];
-    uint32_t bits = mainnet_next_bits(chain), median = mainnet_median_time(chain);
+    uint32_t median = mainnet_median_time(chain),
+             dated = time > median ? (uint32_t)time : median + 1;
+    uint32_t bits = mainnet_bits_at(chain, dated);
     const struct u256 target = mainnet_target(bits);
     struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
     write_coinbase(&out, mainnet_tip(chain)->height + 1);
@@ -114,7 +110,7 @@ void mainnet_chain_mine(struct mainnet_chain *chain, int64_t time)
     write_u32(&out, mainnet_next_version(chain));
     write_bytes(&out, &mainnet_tip(chain)->id, sizeof(txid));
     write_bytes(&out, &txid, sizeof(txid));
-    write_u32(&out, time > median ? (uint32_t)time : median + 1);
+    write_u32(&out, dated);
     write_u32(&out, bits);
     write_u32(&out, CHEAP_POW_NONCE(257 - u256_bit_length(&target)));
     struct reader reader = reader_init(bytes, sizeof(bytes));
@@ -134,7 +130,8 @@ void mainnet_chain_follow(struct mainnet_chain *chain, const struct mainnet_chai
     if (chain->has_upgrade == other->has_upgrade)
         chain->last_slow = other->last_slow <= mainnet_tip(chain)->height ? other->last_slow : 0;
     while (chain->count < other->count &&
-           other->blocks[chain->count]->bits == mainnet_next_bits(chain)) {
+           other->blocks[chain->count]->bits ==
+               mainnet_bits_at(chain, other->blocks[chain->count]->time)) {
         const struct mainnet_block *block = other->blocks[chain->count];
         mainnet_block_write(block, &mainnet_chain_append(chain, *block)->bytes);
     }
@@ -190,17 +187,21 @@ static int64_t scheduled_s(const struct mainnet_chain *chain)
 
 static uint32_t asert_bits(const struct mainnet_chain *chain)
 {
+    const struct mainnet_coin *coin = chain->coin;
     int64_t due =
-        ASERT_PARENT_TIME + scheduled_s(chain) - chain->coin->spacing_s * (ASERT_HEIGHT - 1);
-    // The offset of 16 doublings keeps the exponent positive.
+        coin->asert.parent_time + scheduled_s(chain) - coin->spacing_s * (coin->asert.height - 1);
+    // The offset of 32 doublings keeps the exponent positive.
     uint64_t exponent =
-        (uint64_t)((mainnet_tip(chain)->time - due) * 65536 / ASERT_HALF_LIFE_S + (16 << 16));
+        (uint64_t)((mainnet_tip(chain)->time - due) * 65536 / coin->asert.half_life_s + (32 << 16));
+    if (exponent >> 16 > 48) // 65,536 times the reference, which no test but those of chipnet reach
+        return CHIPNET_EASY_BITS;
     uint64_t x = exponent & 0xffff;
     uint64_t cubic = ((5127 * x + 971821376) * x + 195766423245049) * x;
     uint64_t factor = 65536 + ((cubic + (UINT64_C(1) << 47)) >> 48);
-    struct u256 target = mainnet_target(ASERT_BITS);
+    struct u256 target = mainnet_target(coin->asert.bits);
     target = u256_multiply_u64(&target, factor * mainnet_speed(chain), nullptr);
-    return bits_of(u256_shift_right(&target, 32 - (unsigned)(exponent >> 16)));
+    uint32_t bits = bits_of(u256_shift_right(&target, 48 - (unsigned)(exponent >> 16)));
+    return bits < CHIPNET_EASY_BITS ? bits : CHIPNET_EASY_BITS;
 }
 
 static uint32_t retarget_bits(const struct mainnet_chain *chain)
@@ -227,6 +228,12 @@ uint32_t mainnet_next_bits(const struct mainnet_chain *chain)
     return (tip->height + 1) % MAINNET_PERIOD == 0 ? retarget_bits(chain) : tip->bits;
 }
 
+uint32_t mainnet_bits_at(const struct mainnet_chain *chain, int64_t time)
+{
+    bool is_late = time - mainnet_tip(chain)->time > (chain->last_slow != 0 ? 120 : 1200);
+    return chain->coin->is_chipnet && is_late ? CHIPNET_EASY_BITS : mainnet_next_bits(chain);
+}
+
 uint64_t mainnet_next_subsidy(const struct mainnet_chain *chain)
 {
     if (chain->coin->kind == MAINNET_DOGECOIN)
@@ -237,5 +244,7 @@ uint64_t mainnet_next_subsidy(const struct mainnet_chain *chain)
 
 uint64_t mainnet_weight_limit(const struct mainnet_chain *chain)
 {
-    return chain->coin->kind == MAINNET_CASH ? 4 * 32000000 / mainnet_speed(chain) : 4000000;
+    if (chain->coin->kind != MAINNET_CASH)
+        return 4000000;
+    return 4 * (chain->coin->is_chipnet ? 2000000u : 32000000u) / mainnet_speed(chain);
 }

@@ -51,6 +51,8 @@ uint32_t mainnet_median_time(const struct mainnet_chain *chain);
 uint32_t mainnet_speed(const struct mainnet_chain *chain);
 uint32_t mainnet_next_version(const struct mainnet_chain *chain);
 uint32_t mainnet_next_bits(const struct mainnet_chain *chain);
+// The same for a block of this time, which may be an easy one of chipnet.
+uint32_t mainnet_bits_at(const struct mainnet_chain *chain, int64_t time);
 uint64_t mainnet_next_subsidy(const struct mainnet_chain *chain);
 // Four times the limit of the size, if the coin has no segwit.
 uint64_t mainnet_weight_limit(const struct mainnet_chain *chain);

@@ -31,6 +31,11 @@ static const struct mainnet_coin bitcoincash = {
     .spacing_s = 600,
     .halving_blocks = 210000,
     .maturity_blocks = 100,
+    .asert = {.height = 661647,
+              .parent_time = 1605447844,
+              .half_life_s = 172800,
+              .bits = 0x1804dafe},
+    .fast_time = MAINNET_FAST_TIME,
     .anchor_height = 969696,
     .anchor = "00e0b5303dd97c98e3696aea537f4fe4babdce0ee3c1b6ada16a7c0000000000000000002e8c4999"
               "ac50a87eb475d655e54639f373b394e7957545fbe7d23c2e777e2be317a2b26a974e021804b0f311",
@@ -44,6 +49,27 @@ static const struct mainnet_coin bitcoincash = {
     .addresses = {{"bitcoincash:qqg3zyg3zyg3zyg3zyg3zyg3zyg3zyg3zye3kwllue", P2PKH},
                   {"bitcoincash:pqg3zyg3zyg3zyg3zyg3zyg3zyg3zyg3zyw5tpcu8y", P2SH},
                   {"qqg3zyg3zyg3zyg3zyg3zyg3zyg3zyg3zye3kwllue", P2PKH}},
+};
+
+static const struct mainnet_coin chipnet = {
+    .kind = MAINNET_CASH,
+    .is_chipnet = true,
+    .name = "chipnet",
+    .spacing_s = 600,
+    .halving_blocks = 210000,
+    .maturity_blocks = 100,
+    .asert = {.height = 16844, .parent_time = 1605451779, .half_life_s = 3600, .bits = 0x1d00ffff},
+    .fast_time = CHIPNET_FAST_TIME,
+    .anchor_height = 329000,
+    .anchor = "e00000202a9383e8970c1414ba5bd6547840ebe60fb4d8d4b4c301a1ca34000000000000303b9396"
+              "757836e6842e9b46824581a633c7ebb23de0a45362b288b5b30e37d6731fda6a6d97321abd42032d",
+    .old_blocks = {{0, "000000001dd410c49a788668ce26751718cc797474d3152a5fc073dd44fd9f7b"}},
+    .rpc_port = 48332,
+    .version = 29020100,
+    .subversion = "/Bitcoin Cash Node:29.2.1(EB2.0)/",
+    .addresses = {{"bchtest:qqg3zyg3zyg3zyg3zyg3zyg3zyg3zyg3zyarjfagm9", P2PKH},
+                  {"bchtest:pqg3zyg3zyg3zyg3zyg3zyg3zyg3zyg3zy2x0x6tqc", P2SH},
+                  {"qqg3zyg3zyg3zyg3zyg3zyg3zyg3zyg3zyarjfagm9", P2PKH}},
 };
 
 static const struct mainnet_coin litecoin = {
@@ -87,4 +113,9 @@ const struct mainnet_coin *mainnet_coin(enum mainnet_kind kind)
     static const struct mainnet_coin *const coins[] = {&bitcoin, &bitcoincash, &litecoin,
                                                        &dogecoin};
     return coins[kind];
+}
+
+const struct mainnet_coin *mainnet_chipnet(void)
+{
+    return &chipnet;
 }

@@ -9,7 +9,7 @@
 
 static int64_t now_of(const struct mainnet_daemon *daemon)
 {
-    return world_start(daemon->world) + world_elapsed(daemon->world) / SECOND;
+    return world_start(daemon->world) + world_elapsed(daemon->world) / SECOND + daemon->ahead_s;
 }
 
 static void answer(struct mainnet_daemon *daemon, struct json_value request,
@@ -125,6 +125,25 @@ struct mainnet_daemon *mainnet_daemon_new(struct world *world, enum mainnet_kind
     const struct mainnet_coin *coin = mainnet_coin(kind);
     struct mainnet_daemon *daemon = open_daemon(world, coin, coin->name);
     add_history(&daemon->state.chain, height - coin->anchor_height, now_of(daemon));
+    mainnet_daemon_mine(daemon);
+    return daemon;
+}
+
+struct mainnet_daemon *mainnet_daemon_new_chipnet(struct world *world)
+{
+    struct mainnet_daemon *daemon = open_daemon(world, mainnet_chipnet(), "chipnet");
+    struct mainnet_chain *chain = &daemon->state.chain;
+    chain->has_upgrade = true;
+    for (;;) {
+        // Every eighth block is easy, and the next two make up for its delay. So is each block that
+        // begins a period.
+        static const int64_t tenths[] = {21, 4, 5, 10, 10, 10, 10, 10};
+        const struct mainnet_block *tip = mainnet_tip(chain);
+        int64_t time = tip->time + 60 * tenths[(tip->height + 1) % 8] / mainnet_speed(chain);
+        if (time >= now_of(daemon))
+            break;
+        mainnet_chain_mine(chain, time);
+    }
     mainnet_daemon_mine(daemon);
     return daemon;
 }

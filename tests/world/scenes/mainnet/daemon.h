@@ -21,6 +21,7 @@ struct mainnet_daemon {
     struct http_server *server; // nullptr while it is stopped
     struct mainnet_held held[MAINNET_HELD_MAX];
     size_t held_count;
+    int64_t ahead_s; // of its clock
 };
 
 // Listens on the coin's usual port, on a host with the coin's name. Its blocks up to `height` have
@@ -28,6 +29,8 @@ struct mainnet_daemon {
 // the anchor, they have a gap: after the first retarget, if there is one.
 struct mainnet_daemon *mainnet_daemon_new(struct world *world, enum mainnet_kind kind,
                                           int64_t height);
+// The same for chipnet, with blocks on schedule up to the world's start.
+struct mainnet_daemon *mainnet_daemon_new_chipnet(struct world *world);
 // A second full node with the blocks and rules of this one, on the host of this name.
 struct mainnet_daemon *mainnet_daemon_copy(const struct mainnet_daemon *daemon, const char *name);
 // As mainnet_chain_follow, without advancing.

@@ -122,7 +122,7 @@ struct mainnet_judged mainnet_judge(const struct mainnet_chain *chain,
     struct reader reader = reader_init(block.data, block.size);
     const struct mainnet_block header = mainnet_header_read(&reader);
     assert_in_range(header.version, 4, INT32_MAX);
-    assert_int_equal(header.bits, mainnet_next_bits(chain));
+    assert_int_equal(header.bits, mainnet_bits_at(chain, header.time));
     assert_in_range(header.time, mainnet_median_time(chain) + 1, now + 7200 / mainnet_speed(chain));
     // With cheap_pow.h, the id also stands for the scrypt hash.
     const struct hash256 hash =

@@ -15,6 +15,15 @@ static struct shoal *add_node(const struct mainnet *net, const char *name)
     return node;
 }
 
+static void add_pool_and_node(struct mainnet *net)
+{
+    assert_true(pool_built_in_find(net->daemon->state.chain.coin->name, &net->pool));
+    net->node = add_node(net, "node");
+    shoal_configure(net->node, "seed = %s:%d", host_ip(world_host(net->world, "peer")),
+                    SHOAL_PEER_PORT);
+    shoal_give_identity(net->node);
+}
+
 struct mainnet mainnet_prepare(struct world *world, enum mainnet_kind kind, int64_t height)
 {
     const struct mainnet_coin *coin = mainnet_coin(kind);
@@ -26,10 +35,15 @@ struct mainnet mainnet_prepare(struct world *world, enum mainnet_kind kind, int6
         net.aux_daemon =
             mainnet_daemon_new(world, MAINNET_DOGECOIN,
                                mainnet_coin(MAINNET_DOGECOIN)->anchor_height + DOGECOIN_BLOCKS);
-    assert_true(pool_built_in_find(coin->name, &net.pool));
-    net.node = add_node(&net, "node");
-    shoal_configure(net.node, "seed = %s:%d", host_ip(world_host(world, "peer")), SHOAL_PEER_PORT);
-    shoal_give_identity(net.node);
+    add_pool_and_node(&net);
+    return net;
+}
+
+struct mainnet mainnet_prepare_chipnet(struct world *world, int64_t start)
+{
+    world_set_start(world, start);
+    struct mainnet net = {.world = world, .daemon = mainnet_daemon_new_chipnet(world)};
+    add_pool_and_node(&net);
     return net;
 }
 
@@ -56,11 +70,16 @@ void mainnet_use_recent_anchor(struct mainnet *net)
 {
     const struct mainnet_chain *chain = &net->daemon->state.chain;
     size_t i = (chain->count - 1) / MAINNET_PERIOD * MAINNET_PERIOD;
-    struct pool_error error;
     net->pool.anchor_height = (uint32_t)chain->blocks[i]->height;
-    net->pool.genesis_time = mainnet_tip(chain)->time;
     net->pool.anchor_prev_time = net->aux_daemon != nullptr ? chain->blocks[i - 1]->time : 0;
     memcpy(net->pool.anchor_header, chain->blocks[i]->header, MAINNET_HEADER_SIZE);
+    mainnet_found_club(net);
+}
+
+void mainnet_found_club(struct mainnet *net)
+{
+    struct pool_error error;
+    net->pool.genesis_time = mainnet_tip(&net->daemon->state.chain)->time;
     assert_true(pool_set(&net->pool, "name", "club", &error) && pool_finish(&net->pool, &error));
     net->node = add_node(net, "founder");
     shoal_configure(net->node, "first-node = 1");

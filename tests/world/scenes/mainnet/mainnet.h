@@ -28,9 +28,13 @@ struct mainnet mainnet_prepare(struct world *world, enum mainnet_kind kind, int6
 // The same on Bitcoin Cash. Its next block is U: it takes the median time to the very second of the
 // upgrade.
 struct mainnet mainnet_prepare_15_may(struct world *world, bool has_upgrade);
+// The same on chipnet, in a world that begins at this Unix time.
+struct mainnet mainnet_prepare_chipnet(struct world *world, int64_t start);
 // The last height that is due at this Unix time.
 int64_t mainnet_height_at(enum mainnet_kind kind, int64_t time);
-// Replaces the pool and the node, before its start. The new anchor is the last retarget.
+// Replaces the node, before its start, by the first one of a pool that begins at the tip's time.
+void mainnet_found_club(struct mainnet *net);
+// The same, and the new anchor is the last retarget.
 void mainnet_use_recent_anchor(struct mainnet *net);
 // Starts the node, which then mines solo.
 void mainnet_start(const struct mainnet *net);

@@ -99,12 +99,12 @@ static int get_template(const struct mainnet_state *state, struct json_value cal
                         struct json_writer *out)
 {
     const struct mainnet_chain *chain = &state->chain;
-    int64_t earliest = mainnet_median_time(chain) + 1;
+    int64_t earliest = mainnet_median_time(chain) + 1, time = now > earliest ? now : earliest;
     char bits[9];
     if ((mainnet_has_segwit(chain) && !has_rule(call, "segwit")) ||
         (chain->coin->kind == MAINNET_LITECOIN && !has_rule(call, "mweb")))
         return BAD_PARAMETER;
-    snprintf(bits, sizeof(bits), "%08x", mainnet_next_bits(chain));
+    snprintf(bits, sizeof(bits), "%08x", mainnet_bits_at(chain, time));
     json_begin_object(out, "result");
     json_begin_array(out, "capabilities");
     json_write_text(out, nullptr, "proposal");
@@ -115,7 +115,7 @@ static int get_template(const struct mainnet_state *state, struct json_value cal
     json_write_i64(out, "height", mainnet_tip(chain)->height + 1);
     json_write_text(out, "bits", bits);
     json_write_i64(out, "mintime", earliest);
-    json_write_i64(out, "curtime", now > earliest ? now : earliest);
+    json_write_i64(out, "curtime", time);
     write_txs(state, out);
     write_rules(state, out);
     json_end_object(out);
@@ -143,7 +143,7 @@ static int receive_block(struct mainnet_state *state, struct json_value call, in
     } else if (is_proposal) {
         mainnet_judge(&state->chain, &state->mempool, block, now);
     } else if (mainnet_median_time(&state->chain) >= MAINNET_FAST_TIME &&
-               header.bits != mainnet_next_bits(&state->chain)) {
+               header.bits != mainnet_bits_at(&state->chain, header.time)) {
         reason = "bad-diffbits"; // A peer may relay a block of the other pace.
     } else {
         state->last = mainnet_judge(&state->chain, &state->mempool, block, now);
@@ -160,7 +160,7 @@ static int receive_block(struct mainnet_state *state, struct json_value call, in
 static int get_chain_info(const struct mainnet_chain *chain, struct json_writer *out)
 {
     json_begin_object(out, "result");
-    json_write_text(out, "chain", "main");
+    json_write_text(out, "chain", chain->coin->is_chipnet ? "chip" : "main");
     json_write_i64(out, "blocks", mainnet_tip(chain)->height);
     json_write_i64(out, "headers", mainnet_tip(chain)->height);
     write_id(out, "bestblockhash", &mainnet_tip(chain)->id);
@@ -168,7 +168,7 @@ static int get_chain_info(const struct mainnet_chain *chain, struct json_writer 
     json_write_bool(out, "initialblockdownload", false);
     if (chain->coin->kind == MAINNET_CASH) {
         bool knows_upgrade = chain->has_upgrade || chain->is_postponed;
-        uint64_t time = MAINNET_FAST_TIME + (chain->is_postponed ? HALF_A_YEAR_S : 0);
+        uint64_t time = chain->coin->fast_time + (chain->is_postponed ? HALF_A_YEAR_S : 0);
         if (knows_upgrade)
             json_write_i64(out, "next_target_time", chain->coin->spacing_s / mainnet_speed(chain));
         json_begin_object(out, "upgrade_status");
