@@ -12,9 +12,6 @@ struct block_template *empty_block_template(const struct sharechain *chain, uint
     uint32_t min_time = header_chain_time_min(headers, prev);
     int64_t time = wall_seconds(now.wall);
     int64_t latest = prev->time + (now.mono.ms - prev_since.ms) / 1000 + LEAD_S;
-    // That limit must not keep the time at the mark of easy blocks, where it could not be rolled.
-    if (latest == header_chain_easy_mark(headers, prev))
-        latest++;
     if (pace_is_fast(prev->pace, prev->height + 1) && time > latest)
         time = latest;
     struct header header = {

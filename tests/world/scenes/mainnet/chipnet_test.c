@@ -343,7 +343,8 @@ static bool looks_behind(struct world *world, int64_t spacing_s)
     struct mainnet_daemon *apart = add_stranger(&net);
     shoal_configure(net.node, "borrow-templates = 0");
     shoal_reload(net.node);
-    mainnet_mine(&net);
+    world_advance(world, (FAST_MARK_S + 1) * SECOND);
+    mainnet_mine(&net); // an easy tip must not lower the measure of a lead
     mainnet_daemon_follow(apart, net.daemon);
     for (int i = 0; i < 40; i++) {
         advance_to(world, tip_of(apart)->time + spacing_s);

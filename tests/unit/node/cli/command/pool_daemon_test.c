@@ -355,6 +355,33 @@ UNIT_TEST(pool_is_not_anchored_in_the_chain_of_other_rules)
     clear(&thread);
 }
 
+static double difficulty_on_testnet4(int of_tip)
+{
+    struct daemon_thread thread;
+    struct pool_daemon_state found;
+    char url[64], info[128];
+    struct error error = {};
+    snprintf(info, sizeof(info),
+             "{\"result\":{\"chain\":\"testnet4\",\"blocks\":7,\"difficulty\":%d},\"error\":null}",
+             of_tip);
+    const struct fake_daemon_settings settings = {.recorded_method = "getblockchaininfo",
+                                                  .recorded_body = info};
+    start(&thread, &settings, 7);
+    snprintf(url, sizeof(url), "http://127.0.0.1:%u", fake_daemon_port(thread.daemon));
+    assert_true(pool_daemon_check(&(struct pool_daemon){.url = url},
+                                  chain_params_by_name("testnet4"), nullptr, &found, &error));
+    net_wake_send(thread.end);
+    pthread_join(thread.thread, nullptr);
+    clear(&thread);
+    return found.difficulty;
+}
+
+UNIT_TEST(easy_tip_leaves_the_difficulty_unknown)
+{
+    assert_true(difficulty_on_testnet4(1) == 0);
+    assert_true(difficulty_on_testnet4(2) == 2);
+}
+
 UNIT_TEST(check_tells_closed_port_wrong_chain_and_usable_daemon_apart)
 {
     struct daemon_thread thread;
