@@ -1,12 +1,14 @@
 #include "node/base/text/csv.h"
 #include <assert.h>
 #include <inttypes.h>
+#include <math.h>
 #include <stdio.h>
 #include <string.h>
 #include "node/base/text/calendar.h"
 #include "node/base/text/units.h"
 
 #define DIGITS_MAX 15  // of a number that spreadsheets keep exactly
+#define DIGITS_MIN 6   // significant digits of a large count
 #define CELL_SIZE  400 // holds every double without an exponent
 
 static const char *const words[] = {[CSV_COMMA] = "comma",
@@ -105,6 +107,19 @@ static void write_plain(const struct column *column, const struct cell *cell, ch
     write_u8(&out, 0);
 }
 
+// Writes no exponent, and decimals only for a small number: a day's work of a tiny miner or on a
+// test chain can be far less than one share.
+static void write_count(double number, char text[CELL_SIZE])
+{
+    int decimals = isnormal(number) ? DIGITS_MIN - 1 - (int)floor(log10(fabs(number))) : 0;
+    int size = snprintf(text, CELL_SIZE, "%.*f", decimals > 0 ? decimals : 0, number);
+    if (decimals <= 0)
+        return;
+    while (text[size - 1] == '0')
+        size--;
+    text[size - (text[size - 1] == '.')] = '\0';
+}
+
 static void add_cell(void *out, const char *, const struct column *column, const struct cell *cell)
 {
     struct csv *csv = out;
@@ -133,7 +148,7 @@ static void add_cell(void *out, const char *, const struct column *column, const
     else if (cell->is == CELL_DOUBLE && column->unit == UNIT_NONE)
         snprintf(text, sizeof(text), "%.9g", cell->number);
     else
-        snprintf(text, sizeof(text), "%.0f", cell_number(cell));
+        write_count(cell_number(cell), text);
     add_number(csv, text);
 }
 

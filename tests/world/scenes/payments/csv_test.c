@@ -180,8 +180,8 @@ WORLD_TEST(statement_divides_a_sum_by_the_work_of_each_worker_and_defuses_names)
     world_advance(world, MINUTE);
     const char *file = download(&scene, "statement.csv?sum=100.04&decimals=2&format=semicolon");
     assert_string_equal(file, BOM "worker;shares;percent;amount\r\n"
-                                  "'-1;0;25.0000;25.01\r\n"
-                                  "rig;0;75.0000;75.03\r\n");
+                                  "'-1;0.000000001;25.0000;25.01\r\n"
+                                  "rig;0.000000003;75.0000;75.03\r\n");
     assert_string_equal(shoal_run(scene.node,
                                   "statement %s --csv --sum 100.04 --decimals 2 --format semicolon",
                                   rig_address(scene.rig)),
@@ -295,8 +295,8 @@ WORLD_TEST(file_of_work_has_each_day_and_defuses_names_for_spreadsheets)
     assert_string_equal(shoal_run(scene.node, "work --format semicolon"),
                         world_text(world,
                                    BOM "day (UTC);address;worker;shares\r\n"
-                                       "2027-01-01;%s;'-1;0\r\n"
-                                       "2027-01-03;%s;rig;0\r\n",
+                                       "2027-01-01;%s;'-1;0.000000001\r\n"
+                                       "2027-01-03;%s;rig;0.000000001\r\n",
                                    address, address));
     const char *file = shoal_run(scene.node, "work --format plain --to 2027-01-02");
     assert_contains(file,

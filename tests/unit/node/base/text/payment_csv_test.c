@@ -149,6 +149,24 @@ UNIT_TEST(row_and_its_json_give_the_same_line)
     json_free(json);
 }
 
+UNIT_TEST(small_work_keeps_six_digits)
+{
+    static const double shares[] = {0, 4.656683e-10, 0.25, 1.4, 99.9999999, 2048, 1234567.8};
+    struct csv csv = {.form = CSV_DECIMAL_COMMA};
+    struct buffer out = buffer_init(1000);
+    csv_begin(&csv, &portion_schema, &out);
+    for (size_t i = 0; i < sizeof(shares) / sizeof(*shares); i++)
+        CSV_ADD(&csv, (&(struct portion){nullptr, "1", shares[i], 0, 0}));
+    assert_written(&out, MARK "worker;shares;percent;amount\r\n"
+                              ";0;0,0000;1\r\n"
+                              ";0,000000000465668;0,0000;1\r\n"
+                              ";0,25;0,0000;1\r\n"
+                              ";1,4;0,0000;1\r\n"
+                              ";100;0,0000;1\r\n"
+                              ";2048;0,0000;1\r\n"
+                              ";1234568;0,0000;1\r\n");
+}
+
 UNIT_TEST(file_has_the_separator_and_decimal_sign_of_the_country)
 {
     struct error error;
