@@ -411,6 +411,7 @@ void stratum_set_limits(struct stratum *stratum, const struct stratum_limits *li
     config->shares_per_second_max = fmax(SHARES_PER_SECOND_MAX, shares);
     config->sessions_per_address_max = limits->sessions_per_address_max;
     config->difficulty_start = limits->difficulty_start;
+    config->is_start_chosen = limits->is_start_chosen;
     config->difficulty_min = limits->difficulty_min;
     config->shares_per_minute = limits->shares_per_minute;
     config->version_mask = limits->version_mask;

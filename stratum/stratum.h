@@ -337,6 +337,7 @@ struct stratum_config {
     double lines_per_second; // token bucket per session; 0: no limit
     uint32_t lines_burst;
     double difficulty_start;      // used if worker, device and miner give no better value
+    bool is_start_chosen;         // by the operator; see floor_obeys_start
     double difficulty_min;        // 0: none
     double difficulty_fixed;      // 0: variable difficulty
     double shares_per_minute;     // target per session
@@ -545,6 +546,7 @@ struct stratum_limits {
     uint32_t sessions_max;
     uint32_t sessions_per_address_max;
     double difficulty_start;
+    bool is_start_chosen;
     double difficulty_min;
     double shares_per_minute;
     uint32_t version_mask;              // for miners that negotiate it later
@@ -598,12 +600,15 @@ struct stratum_session_view {
     bool is_device_overridden; // accepted by the operator although its coinbase limit is below the
                                // pool's coinbase
     bool is_resumed;
-    bool is_retry;         // it was turned away for lack of work, and has had no job since
-    uint32_t coinbase_max; // 0: unknown or unlimited
-    uint32_t version_mask; // negotiated; 0: none
-    double difficulty;     // as last sent; 0: none yet
-    double difficulty_min; // requested minimum; above `difficulty` if no grain is that hard
-    double hashrate_1m;    // hashes per second
+    bool is_retry;          // it was turned away for lack of work, and has had no job since
+    uint32_t coinbase_max;  // 0: unknown or unlimited
+    bool is_max_presumed;   // coinbase_max was not read in the firmware's source
+    uint32_t coinbase_good; // bytes of the longest coinbase that gave a valid share
+    uint32_t coinbase_bad;  // bytes of a coinbase on which the device has failed; 0: none
+    uint32_t version_mask;  // negotiated; 0: none
+    double difficulty;      // as last sent; 0: none yet
+    double difficulty_min;  // requested minimum; above `difficulty` if no grain is that hard
+    double hashrate_1m;     // hashes per second
     double hashrate_10m;
     double hashrate_1h;
     double hashrate_estimate; // used to choose the difficulty

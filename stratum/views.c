@@ -46,6 +46,8 @@ void views_fill_channel(const struct channel *channel, struct now now,
         .is_resumed = channel->is_resumed,
         .is_retry = channel->is_retry && channel->difficulty_sent <= 0,
         .coinbase_max = device_coinbase_max(channel),
+        .coinbase_good = channel->screening.proven,
+        .coinbase_bad = channel->screening.verdict.size,
         .version_mask = session->version_mask,
         .difficulty = channel->difficulty_sent,
         .difficulty_min = channel->difficulty_min,
@@ -62,6 +64,7 @@ void views_fill_channel(const struct channel *channel, struct now now,
         .bytes_queued = session->queued,
         .jobs_count = channel->jobs.count,
     };
+    view->is_max_presumed = device_is_presumed(session->kind, view->coinbase_max);
     for (size_t i = 0; i < STRATUM_VERDICTS_COUNT; i++)
         view->shares[i] = share_counts_get(&channel->shares, i);
 }

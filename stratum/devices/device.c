@@ -54,7 +54,8 @@ static bool is_trusted(const struct channel *channel)
 {
     const struct stratum_config *config = &channel->session->engine->config;
     for (size_t i = 0; i < config->devices_trusted_count; i++) {
-        if (miner_kind_is_overridden(config->devices_trusted[i], channel->session->user_agent))
+        if (miner_kind_is_overridden(config->devices_trusted[i], channel->session->user_agent,
+                                     channel->session->kind->coinbase_basis == MINER_PRESUMED))
             return true;
     }
     return false;
@@ -188,12 +189,17 @@ void device_refuse(struct channel *channel, const struct request_id *id, const c
     session->dialect->refused(channel, id, reason, code);
 }
 
+bool device_is_presumed(const struct miner_kind *kind, uint32_t most)
+{
+    return kind->coinbase_basis == MINER_PRESUMED && most != 0 && most != V2_COINBASE_MAX;
+}
+
 static void set_limit(struct stratum_refused_device *device, const struct miner_kind *kind,
                       size_t size, uint32_t most)
 {
     device->coinbase_size = (uint32_t)size;
     device->coinbase_max = most;
-    device->is_presumed = kind->coinbase_basis == MINER_PRESUMED && most != V2_COINBASE_MAX;
+    device->is_presumed = device_is_presumed(kind, most);
 }
 
 void device_report_foreign_coinbase(const struct channel *channel, size_t size, const char *reason)

@@ -37,7 +37,9 @@ void device_report_namesake(const struct channel *channel, const struct screenin
 void device_note_working(const struct channel *channel);
 // Returns the size of the largest coinbase that the device accepts, or 0 if no limit is known.
 uint32_t device_coinbase_max(const struct channel *channel);
-// Returns that limit after applying the operator's trust and what the device's shares have shown.
+// Returns true if `most`, a result of device_coinbase_max, is a limit that is only presumed.
+bool device_is_presumed(const struct miner_kind *kind, uint32_t most);
+// Returns the limit after applying the operator's trust and what the device's shares have shown.
 // Unless `presumes` is set, a presumed limit counts only for a diverted miner.
 uint32_t device_coinbase_allowed(const struct channel *channel, bool presumes);
 uint32_t device_lower_limit(uint32_t a, uint32_t b); // A limit of 0 means none.

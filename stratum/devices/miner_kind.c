@@ -253,8 +253,10 @@ uint32_t miner_kind_message_room(const struct miner_kind *kind, bool is_later, s
     return most - V2_JOB_SIZE - count * V2_BRANCH_SIZE;
 }
 
-bool miner_kind_is_overridden(const char *entry, const char *user_agent)
+bool miner_kind_is_overridden(const char *entry, const char *user_agent, bool is_presumed)
 {
+    if (strcmp(entry, "presumed") == 0)
+        return is_presumed;
     return strcmp(entry, "*") == 0 ||
            (entry[0] != '\0' && miner_kind_matches(MINER_PREFIX, entry, user_agent));
 }

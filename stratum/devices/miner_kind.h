@@ -104,8 +104,9 @@ uint32_t miner_kind_coinbase_max(const struct miner_kind *kind, bool is_early);
 // Bytes of a coinbase, without its extranonce, that fit `message_max` beside these merkle branches.
 // With `is_later`, the limit is `message_max_later`.
 uint32_t miner_kind_message_room(const struct miner_kind *kind, bool is_later, size_t branches);
-// True if this entry of stratum-device-override applies to the user agent.
-bool miner_kind_is_overridden(const char *entry, const char *user_agent);
+// True if this entry of stratum-device-override applies to a device with this user agent, and with
+// a limit that is presumed or not.
+bool miner_kind_is_overridden(const char *entry, const char *user_agent, bool is_presumed);
 // True if the pattern matches this user agent.
 bool miner_kind_matches(enum miner_match match, const char *pattern, const char *user_agent);
 

@@ -54,6 +54,10 @@ static const struct column kind_columns[] = {
     COLUMN("user_agent", view_kind, user_agent, TEXT, nullptr),
     COLUMN("connections", view_kind, connections, COUNT, nullptr),
     NESTED("shares", view_kind, shares, document_shares_schema, nullptr),
+    COLUMN("coinbase_good", view_kind, coinbase_good, COUNT, nullptr, .null = IF_ZERO),
+    COLUMN("coinbase_bad", view_kind, coinbase_bad, COUNT, nullptr, .null = IF_ZERO),
+    COLUMN("presumed_limit", view_kind, presumed_limit, COUNT, nullptr, .null = IF_ZERO),
+    COLUMN("limit_verdict", view_kind, limit_verdict, TEXT, nullptr, .null = IF_UNSET),
 };
 static const struct schema kind_schema = SCHEMA(view_kind, kind_columns);
 static const struct column kinds_columns[] = {LIST("kinds", put_kinds, kind_schema, nullptr)};

@@ -75,7 +75,9 @@ static const struct fault_section {
     {"Miners", "status.stratum",
      "is_paused pause_reason sessions sessions_authorized sessions_of_guests connections "
      "connections_refused bans shares closes"},
-    {"Kinds of connected devices", "kinds", "device protocol connections user_agent shares"},
+    {"Kinds of connected devices", "kinds",
+     "device protocol connections user_agent shares coinbase_good coinbase_bad presumed_limit "
+     "limit_verdict"},
     {"Refused devices", "miners.refused",
      "device user_agent peer user aux_address cause coinbase_size coinbase_max coinbase_good "
      "is_diverted is_solo reason"},

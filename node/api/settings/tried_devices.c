@@ -49,7 +49,7 @@ static bool add_model(struct settings_change *change, const char *agent, struct 
     struct text_span model =
         plain_text_trim_item((struct text_span){agent, strcspn(agent, "/|,*\";#")});
     for (size_t i = 0; i < list->count; i++) {
-        if (miner_kind_is_overridden(list->items[i], agent))
+        if (miner_kind_is_overridden(list->items[i], agent, false))
             return true;
     }
     if (model.size == 0 || model.at != agent)

@@ -480,6 +480,7 @@ void miners_set_limits(struct node_miners *miners)
         .sessions_max = config->stratum_connections,
         .sessions_per_address_max = config->stratum_connections_per_address,
         .difficulty_start = config->stratum_difficulty,
+        .is_start_chosen = config->stratum_difficulty > 0,
         .difficulty_min = config->stratum_difficulty_min,
         .shares_per_minute = config->stratum_shares_per_minute,
         .version_mask = config->stratum_version_mask,

@@ -27,14 +27,18 @@ static uint8_t choose_shift(const struct node_work *work, const struct mint *min
     return grain_shift_choose(work->core->pool, mint, &wish);
 }
 
-// Every share of regtest is a block, which no surge may drop. Only a harder job stops a flood.
-static bool floods_regtest(const struct chain_params *chain, const struct mint *mint,
+// Every share of regtest is a block, which no surge may drop. Only a harder job stops a flood. A
+// devchain can have such blocks, too; its operator then asks for harder jobs by a high minimum.
+static bool floods_regtest(const struct node_core *core, const struct mint *mint,
                            const struct stratum_job_request *request)
 {
-    if (chain->bits_rule != BITS_CONSTANT)
+    const struct chain_params *chain = core->pool->chain;
+    if (!chain_is_toy(chain))
         return false;
     const struct u256 hashes = target_work(&mint->link_target);
     double difficulty = target_to_difficulty(&mint->link_target, pow_algorithm(chain->pow));
+    if (chain->bits_rule != BITS_CONSTANT)
+        return core->config->stratum_difficulty_min > REGTEST_LINKS_PER_SHARE * difficulty;
     return request->difficulty_min > REGTEST_LINKS_PER_SHARE * difficulty ||
            (!request->is_fixed &&
             request->hashrate > REGTEST_LINKS_PER_SECOND * u256_to_double(&hashes));
@@ -87,7 +91,7 @@ bool jobs_commitment(struct node_work *work, const struct stratum_job_request *r
     commitment->grain_target = mint_grain_target(mint, commitment->grain_shift);
     commitment->surge_shift = surge_job_shift(&work->surge, &commitment->grain_target,
                                               net_loop_now(work->core->loop).mono);
-    if (floods_regtest(work->core->pool->chain, mint, request))
+    if (floods_regtest(work->core, mint, request))
         commitment->surge_shift = UINT8_MAX;
     commitment->link_target = mint->link_target;
     commitment->time_max = mint->header_time_max;

@@ -3,6 +3,28 @@
 #include "node/base/telemetry/log_warnings.h"
 #include "node/view/state.h"
 
+// One device that fails outweighs others of its kind that work.
+static const char *judge_limit(const struct view_kind *kind)
+{
+    if (kind->presumed_limit == 0)
+        return nullptr;
+    if (kind->coinbase_bad > 0)
+        return kind->coinbase_bad > kind->presumed_limit ? "held" : "too high";
+    return kind->coinbase_good > kind->presumed_limit ? "too low" : "not reached";
+}
+
+static void add_coinbases(struct view_kind *kind, const struct stratum_session_view *session)
+{
+    if (session->is_max_presumed)
+        kind->presumed_limit = session->coinbase_max;
+    if (session->coinbase_good > kind->coinbase_good)
+        kind->coinbase_good = session->coinbase_good;
+    if (session->coinbase_bad > 0 &&
+        (kind->coinbase_bad == 0 || session->coinbase_bad < kind->coinbase_bad))
+        kind->coinbase_bad = session->coinbase_bad;
+    kind->limit_verdict = judge_limit(kind);
+}
+
 static void add_to_kind(void *context, const struct stratum_session_line *line)
 {
     struct view_kinds *kinds = context;
@@ -23,6 +45,7 @@ static void add_to_kind(void *context, const struct stratum_session_line *line)
         kind->shares[i] += session.shares[i];
         rejected += i == STRATUM_ACCEPTED ? 0 : session.shares[i];
     }
+    add_coinbases(kind, &session);
     if (kind->connections++ == 0 || rejected > kind->rejected_max) {
         snprintf(kind->user_agent, sizeof(kind->user_agent), "%s", session.user_agent);
         kind->rejected_max = rejected;

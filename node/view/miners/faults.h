@@ -17,6 +17,11 @@ struct view_kinds {
         char user_agent[96];   // of the connection with the most rejected shares
         uint64_t rejected_max; // that connection's rejected shares
         uint64_t connections, shares[STRATUM_VERDICTS_COUNT];
+        // In bytes; 0: none. The longest coinbase that gave a valid share, and the shortest one on
+        // which a device has failed.
+        uint32_t coinbase_good, coinbase_bad;
+        uint32_t presumed_limit;
+        const char *limit_verdict; // whether the presumed limit has held; nullptr without one
     } items[VIEW_KINDS_MAX];
     size_t count;
     // Private

@@ -14,6 +14,7 @@ struct view_misfit view_misfit(const struct view *view, const struct stratum_ref
         return misfit;
     misfit.cause = device->is_presumed ? "presumed_limit" : "known_limit";
     for (size_t i = 0; i < overrides->count; i++)
-        misfit.is_overridden |= miner_kind_is_overridden(overrides->items[i], device->user_agent);
+        misfit.is_overridden |=
+            miner_kind_is_overridden(overrides->items[i], device->user_agent, device->is_presumed);
     return misfit;
 }

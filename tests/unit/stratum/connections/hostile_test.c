@@ -131,6 +131,20 @@ UNIT_TEST(operator_may_let_a_device_in)
     }
 }
 
+UNIT_TEST(operator_may_lift_only_the_presumed_limits)
+{
+    static const char *const trusted[] = {"presumed"};
+    struct rig *rig = large_pool();
+    rig->config.devices_trusted = trusted;
+    rig->config.devices_trusted_count = 1;
+    rig_start(rig);
+    struct rig_miner presumed = rig_miner_open(rig, "Antminer S19/x");
+    assert_mines(&presumed, 0);
+    struct rig_miner read = rig_miner_open(rig, "NerdMinerV2/V1.7.0");
+    assert_mines(&read, 100);
+    rig_free(rig);
+}
+
 UNIT_TEST(refused_devices_are_listed_once_each_and_bounded)
 {
     struct rig *rig = large_pool();

@@ -206,18 +206,56 @@ WORLD_TEST_V1(no_planted_value_is_in_the_report, OWN_PROTOCOL)
     }
 }
 
+// Connects a stock Antminer, whose presumed limit the pool's coinbase exceeds.
+static struct rig *outgrow_antminer(struct scene *scene)
+{
+    scene_start(scene);
+    scene_wake_pool(scene);
+    for (int i = 0; i < 24; i++)
+        rig_submit(rig_start(scene->node, world_text(scene->world, "payee%d", i)), SHARE_GRAIN);
+    rig_submit(scene->rig, SHARE_LINK);
+    scene_share_payouts(scene);
+    struct rig *rig =
+        rig_new(scene->node,
+                &(struct rig_options){.name = "ben.attic",
+                                      .agent = "Antminer S19 XP/Fri Apr 12 14:53:57 CST 2024"});
+    assert_true(rig_connect(rig));
+    return rig;
+}
+
+WORLD_TEST_V1(report_says_that_a_presumed_limit_is_too_low, "stock firmware has no Stratum V2")
+{
+    struct scene scene = scene_prepare(world);
+    shoal_configure(scene.node, "stratum-device-override = presumed");
+    struct rig *rig = outgrow_antminer(&scene);
+    assert_contains(report_of(scene.node, "untried"), "limit_verdict: not reached");
+    rig_submit(rig, SHARE_PLAIN);
+    const char *report = report_of(scene.node, "tried");
+    assert_contains(report, world_text(world, "coinbase_good: %zu", rig_coinbase_size(rig)));
+    assert_contains(report, "presumed_limit: 758");
+    assert_contains(report, "limit_verdict: too low");
+}
+
+WORLD_TEST_V1(report_says_that_a_presumed_limit_has_held, "stock firmware has no Stratum V2")
+{
+    struct scene scene = scene_prepare(world);
+    shoal_configure(scene.node, "stratum-device-override = presumed");
+    struct rig *rig = outgrow_antminer(&scene);
+    size_t size = rig_coinbase_size(rig);
+    for (int i = 0; i < 300; i++) { // it hashes only jobs within the limit
+        if (rig_coinbase_size(rig) <= 758)
+            rig_submit(rig, SHARE_PLAIN);
+        world_advance(world, 2 * SECOND);
+    }
+    const char *report = report_of(scene.node, "held");
+    assert_contains(report, world_text(world, "coinbase_bad: %zu", size));
+    assert_contains(report, "limit_verdict: held");
+}
+
 WORLD_TEST_V1(report_names_a_refused_coinbase, "stock firmware has no Stratum V2")
 {
-    struct scene scene = scene_begin(world);
-    scene_wake_pool(&scene);
-    for (int i = 0; i < 24; i++)
-        rig_submit(rig_start(scene.node, world_text(world, "payee%d", i)), SHARE_GRAIN);
-    rig_submit(scene.rig, SHARE_LINK);
-    scene_share_payouts(&scene);
-    assert_true(rig_connect(
-        rig_new(scene.node,
-                &(struct rig_options){.name = "ben.attic",
-                                      .agent = "Antminer S19 XP/Fri Apr 12 14:53:57 CST 2024"})));
+    struct scene scene = scene_prepare(world);
+    outgrow_antminer(&scene);
     const char *report = report_of(scene.node, "coinbase");
     assert_contains(report, "code: device_limit");
     assert_contains(report, "user_agent: Antminer S19 XP/");
