@@ -39,8 +39,8 @@ def load_libtorrent() -> Any:
         return importlib.import_module("libtorrent")
     except ImportError:
         sys.exit(
-            "testnet/mainline.py: the Debian package python3-libtorrent is missing: "
-            'run "node/packaging/install-packages strangers"'
+            "testnet/mainline.py: libtorrent's module for Python is missing: "
+            "install the Debian package python3-libtorrent"
         )
 
 

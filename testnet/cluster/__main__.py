@@ -10,11 +10,11 @@ from contextlib import nullcontext, suppress
 
 from . import arguments, commands, life, listing
 from .errors import Failure, NotRunning
-from .processes import SIGNALS
+from .processes import RUN, SIGNALS
 from .state import Cluster, check_up, holder_of, locked, read_state
 from .story import Story
 
-HINT = 'Try "testnet/run status", "testnet/run kill 1" or "testnet/run down". --help has more.'
+HINT = f'Try "{RUN} status", "{RUN} kill 1" or "{RUN} down". --help has more.'
 
 
 def print_start(cluster: Cluster) -> None:
@@ -79,7 +79,7 @@ def main() -> int:
     except BrokenPipeError:
         os._exit(128 + signal.SIGPIPE)  # a normal exit would write the rest
     except (Failure, OSError) as error:
-        print(f"testnet/run: {error}", file=sys.stderr)
+        print(f"{RUN}: {error}", file=sys.stderr)
         return error.status if isinstance(error, Failure) else 1
     return 0
 

@@ -9,6 +9,7 @@ from .daemons import SATS, Daemon
 from .errors import Failure, NotYet
 from .listing import print_table
 from .nodes import running_nodes
+from .payees import addresses_of
 
 
 @dataclass
@@ -56,30 +57,37 @@ def read_account(daemon: Daemon, block_hash: str) -> Account:
     return account
 
 
-def named(daemon: Daemon, addresses: Counter[str]) -> list[tuple[str, str]]:
-    """The built-in miners come first. Others are named by the end of their address."""
-    own = [(name, address) for name, address in daemon.addresses.items() if address in addresses]
-    others = sorted(addresses.keys() - daemon.addresses.values())
-    return own + [(f"...{address[-6:]}", address) for address in others]
+def named(daemon: Daemon, addresses: Counter[str]) -> list[tuple[str, set[str]]]:
+    """The rows of a table. The built-in miners come first, and the staged payees share the last
+    row. Others are named by the end of their address."""
+    rows = [(name, {address}) for name, address in daemon.addresses.items() if address in addresses]
+    staged = addresses.keys() & addresses_of(daemon.cluster)
+    others = sorted(addresses.keys() - daemon.addresses.values() - staged)
+    rows += [(f"...{address[-6:]}", {address}) for address in others]
+    return rows + ([(f"{len(staged)} staged", staged)] if staged else [])
+
+
+def part_of(parts: Counter[str], row: set[str]) -> int:
+    return sum(parts[address] for address in row)
 
 
 def coins(sats: int) -> str:
     return f"{sats // SATS}.{sats % SATS:08}"
 
 
-def percent(parts: Counter[str], address: str) -> str:
-    return f"{100 * parts[address] / max(parts.total(), 1):.1f} %"
+def percent(parts: Counter[str], row: set[str]) -> str:
+    return f"{100 * part_of(parts, row) / max(parts.total(), 1):.1f} %"
 
 
 def print_block(account: Account, indent: int) -> None:
     rows = [
         [
             name,
-            f"{percent(account.work, address)} of the work",
-            f"{percent(account.paid, address)} of the coins",
-            coins(account.paid[address]),
+            f"{percent(account.work, row)} of the work",
+            f"{percent(account.paid, row)} of the coins",
+            coins(part_of(account.paid, row)),
         ]
-        for name, address in named(account.daemon, account.work + account.paid)
+        for name, row in named(account.daemon, account.work + account.paid)
     ]
     print_table(rows, indent, has_numbers=True)
 
@@ -98,7 +106,8 @@ def print_totals(daemon: Daemon, shown: list[Account]) -> None:
     count = f"{len(accounts)} {noun}{'s' if len(accounts) > 1 else ''}"
     print(f"Totals of {count}, with the payouts read from the coin's own chain:\n")
     rows = [["miner", "due for its work", "paid by the blocks"]]
-    rows += [[name, coins(due[key]), coins(paid[key])] for name, key in named(daemon, due + paid)]
+    for name, row in named(daemon, due + paid):
+        rows.append([name, coins(part_of(due, row)), coins(part_of(paid, row))])
     print_table(rows, has_numbers=True)
     if any(each.due != each.paid and not each.has_draw for each in accounts):
         print("\nA block did not pay what was due. Please report this as a bug.\n")

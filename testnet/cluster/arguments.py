@@ -3,18 +3,46 @@
 import os
 import re
 import shutil
-from argparse import REMAINDER, SUPPRESS, ArgumentParser, ArgumentTypeError, Namespace
+from argparse import (
+    REMAINDER,
+    SUPPRESS,
+    ArgumentParser,
+    ArgumentTypeError,
+    Namespace,
+    RawDescriptionHelpFormatter,
+)
 from collections.abc import Callable
 from pathlib import Path
 from typing import NoReturn
 
 from . import commands
+from .coins import COINS
 from .errors import Misuse
 from .ports import NODES_MAX
+from .processes import IS_INSTALLED, RUN, TOP
 
 TIMEOUT_S = 60
-FAULTS = """off hang slow garbage error500 empty warmup overpay other-chain reject expired no-peers
-    denied""".split()
+MANUAL = TOP.parent / "share/doc/shoal" if IS_INSTALLED else "docs"
+PAYEES_MAX = 1000  # the protocol's limit of outputs
+# As in testnet/devchain/fault.h.
+FAULTS = {
+    "off": "works again",
+    "hang": "accepts requests, and never answers them",
+    "slow": "holds its answers until the fault ends",
+    "garbage": "answers with bytes that are not JSON",
+    "error500": "answers with HTTP status 500 and an HTML page",
+    "empty": "answers with an empty body",
+    "warmup": "answers with error -28, like a full node that is starting",
+    "overpay": "offers a satoshi too much, so that blocks are invalid",
+    "other-chain": 'reports the chain "main", and builds on an unknown block',
+    "reject": "rejects every block with bad-cb-amount",
+    "expired": "answers with error -100, like an expired Bitcoin Cash Node",
+    "no-peers": "refuses templates with error -9, as without peers",
+    "denied": "answers with HTTP status 403, as for a forbidden call",
+}
+FAULTS_HELP = "kinds of fault, and what the daemon then does:\n" + "\n".join(
+    f"  {kind:13}{text}" for kind, text in FAULTS.items()
+)
 CHAINS = {"bitcoind": "regtest", "litecoind": "litecoin-regtest"}
 SWITCHES = {
     "--detach": "return when all nodes serve miners, and leave the cluster running",
@@ -24,8 +52,8 @@ SWITCHES = {
     "--lan": "open the Stratum ports, and no others, to the home network",
     "--strangers": "no seeds: the nodes find each other in a private mainline DHT",
     "--verbose": "show each link of the share-chain, and log at level debug",
-    "--no-install": "install no package, and download no compiler",
-    "--no-build": "use the programs in build/bin as they are",
+    "--no-install": "in a checkout: install no package, and download no compiler",
+    "--no-build": "in a checkout: use the programs in build/bin as they are",
 }
 
 
@@ -74,12 +102,14 @@ def add_common(parser: ArgumentParser) -> None:
 
 def add_start(parser: ArgumentParser) -> None:
     add = parser.add_argument_group("options for starting a cluster").add_argument
-    text = f"number of nodes, 1 to {NODES_MAX} (default: 1; with --strangers 3)"
+    text = f"number of nodes, 1 to {NODES_MAX} (default: 1; with --cash or --strangers 3)"
     add("--nodes", type=number(1, NODES_MAX), metavar="N", help=text)
     add("--seconds", type=number(0, 10**9), metavar="N", help="end the demo after N seconds")
     add("--daemon", type=program, metavar="PROGRAM", help="use bitcoind or litecoind on regtest")
     text = "set the difficulties for your miner, such as 1.2T; implies --no-miners"
     add("--hashrate", type=hashrate, metavar="RATE", help=text)
+    text = "every job pays N addresses, to try a long coinbase (default: none; with --cash 60)"
+    add("--payees", type=number(0, PAYEES_MAX), metavar="N", help=text)
     for flag, text in SWITCHES.items():
         add(flag, action="store_true", help=text)
 
@@ -107,7 +137,9 @@ def add_commands(parser: ArgumentParser) -> None:
     add["logs"]("--follow", action="store_true", help="print new lines until Ctrl-C")
     add["shoal"]("words", nargs=REMAINDER, help="the command and its arguments")
     add["split"]("groups", nargs="+", help="numbers of nodes, as in: 1,2 3,4,5")
-    add["fault"]("kind", choices=FAULTS, metavar="kind", help=", ".join(FAULTS))
+    add["fault"]("kind", choices=FAULTS, metavar="kind", help="see below")
+    group.choices["fault"].epilog = FAULTS_HELP
+    group.choices["fault"].formatter_class = RawDescriptionHelpFormatter
     place = group.choices["mine"].add_mutually_exclusive_group().add_argument
     place("--node", metavar="N", help="at this node (default: the first running one)")
     place("--outside", action="store_true", help="in the daemon, so that they do not pay the pool")
@@ -127,12 +159,13 @@ def choose_chain(options: Namespace) -> str:
 
 def parse() -> Namespace:
     parser = Parser(
-        prog="testnet/run",
+        prog=RUN,
         usage="%(prog)s [OPTION ...]\n       %(prog)s COMMAND [ARGUMENT ...]",
-        description="Runs a pool with worthless coins on this machine. Without a command, it "
-        "starts a cluster and shows its blocks until Ctrl-C. See docs/development/testnet.md.",
-        epilog="Exit status: 0 success; 1 failure or time limit; 2 wrong arguments; 3 the cluster "
-        "or node is not running.",
+        description="Runs a pool with worthless coins on this machine. Without a command, it starts"
+        f"\na cluster and shows its blocks until Ctrl-C.\nSee {MANUAL}/development/testnet.md.",
+        epilog=f"{FAULTS_HELP}\n\nExit status: 0 success; 1 failure or time limit; 2 wrong "
+        "arguments; 3 the\ncluster or node is not running.",
+        formatter_class=RawDescriptionHelpFormatter,
         allow_abbrev=False,
     )
     add_common(parser)
@@ -142,11 +175,11 @@ def parse() -> Namespace:
     data = os.environ.get("TESTNET_DATA")
     defaults = Namespace(data=directory(data) if data else None, timeout=TIMEOUT_S)
     options = parser.parse_args(namespace=defaults)
-    for name in starting:
-        if options.command and vars(options)[name]:
+    for name, default in starting.items():
+        if options.command and vars(options)[name] != default:
             raise Misuse(f"--{name.replace('_', '-')} is only for starting a cluster")
     options.chain = choose_chain(options)
-    options.nodes = options.nodes or (3 if options.strangers else 1)
+    options.nodes = options.nodes or (3 if options.strangers else COINS[options.chain].nodes)
     options.has_miners = not options.no_miners and not options.hashrate
     if options.strangers and options.nodes == 1:
         raise Misuse("--strangers needs at least 2 nodes")

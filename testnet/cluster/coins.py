@@ -28,38 +28,47 @@ AUXILIARY = {
 class Coin:
     chosen: str  # how the command line selects it
     addresses: dict[str, str]
+    prefix: str  # of its longest addresses
     hashrate: int  # the default
     devchain_flags: tuple[str, ...] = ()
     is_scrypt: bool = False
     is_merged: bool = False
     is_regtest: bool = False  # every share is a block
     demo_hashrate: int | None = None  # if the warm-up would take too long at the default
+    nodes: int = 1  # the default
+    payees: int = 0  # the default
 
 
 # A window on regtest is at most two million hashes long, so its miners are slow.
 COINS = {
     "devchain": Coin(
-        "without --merged, --cash and --daemon", BITCOIN, 3_000_000, demo_hashrate=120_000
+        "without --merged, --cash and --daemon", BITCOIN, "bcrt1", 3_000_000, demo_hashrate=120_000
     ),
     "devchain-scrypt": Coin(
-        "with --merged", LITECOIN, 600, ("--scrypt",), is_scrypt=True, is_merged=True
+        "with --merged", LITECOIN, "rltc1", 600, ("--scrypt",), is_scrypt=True, is_merged=True
     ),
-    "bitcoincash-regtest": Coin("with --cash", CASH, 3000, ("--cash",), is_regtest=True),
-    "regtest": Coin("with --daemon bitcoind", BITCOIN, 3000, is_regtest=True),
+    # By default, a small network whose blocks are as full as those of the public pool can be.
+    "bitcoincash-regtest": Coin(
+        "with --cash", CASH, "bchreg:", 3000, ("--cash",), is_regtest=True, nodes=3, payees=60
+    ),
+    "regtest": Coin("with --daemon bitcoind", BITCOIN, "bcrt1", 3000, is_regtest=True),
     "litecoin-regtest": Coin(
-        "with --daemon litecoind", LITECOIN, 100, is_scrypt=True, is_regtest=True
+        "with --daemon litecoind", LITECOIN, "rltc1", 100, is_scrypt=True, is_regtest=True
     ),
 }
+EASIEST_BITS = "207fffff"  # two hashes
 
 
 class Pace:
-    def __init__(self, coin: Coin, hashrate: int) -> None:
-        self.coin = coin
+    def __init__(self, coin: Coin, hashrate: int, payees: int) -> None:
+        self.payees = payees
+        # With payees, a processor must be able to add blocks on every chain: see payees.py.
+        self.has_easy_blocks = coin.is_regtest or payees > 0
         self.suits_processor = hashrate <= (5000 if coin.is_scrypt else 10_000_000)
         self.hashes_per_difficulty = 1 << (16 if coin.is_scrypt else 32)
         # The time of each link is at least a second after the last, so faster links would run ahead
         # of the clock. Chips report no easy shares, so a device gets slower links.
-        link_s = 10 if not self.suits_processor else 4 if coin.is_regtest else 1.12
+        link_s = 10 if not self.suits_processor else 4 if self.has_easy_blocks else 1.12
         self.block_s = 5 if self.suits_processor else 30
         # A round number, which a job can have exactly.
         self.link_difficulty = float(f"{hashrate * link_s / self.hashes_per_difficulty:.2g}")
@@ -70,17 +79,20 @@ class Pace:
         return f"{size:02x}{target >> 8 * (size - 3):06x}"
 
     def pool_flags(self) -> list[str]:
-        flags = [f"--easiest-bits={self.link_bits()}"]
-        if self.suits_processor:
+        flags = [f"--easiest-bits={EASIEST_BITS if self.payees else self.link_bits()}"]
+        if self.payees:
+            flags += [f"--outputs={self.payees}", "--min-payout=1", "--window-blocks=100000"]
+        if self.suits_processor or self.payees:  # at this spacing, links never get harder
             flags += ["--link-spacing=1", "--half-life=60"]
         else:
             flags += ["--link-spacing=10"]
-        if self.coin.is_regtest:
+        if self.has_easy_blocks:
             flags += ["--grains-per-link=1", "--window-multiple=1000000000"]
         return flags
 
     def node_settings(self) -> dict[str, str]:
         settings = {"stratum-difficulty": str(self.link_difficulty)}
-        if self.coin.is_regtest:  # an easier share would be a block without credit
+        # An easier share would be a block without credit, or with payees get too much of it.
+        if self.has_easy_blocks:
             settings["stratum-difficulty-min"] = str(self.link_difficulty)
         return settings

@@ -10,6 +10,7 @@ from .daemons import Daemon, FullNode, daemons_of
 from .errors import Failure, Misuse, NotRunning
 from .nodes import Node, nodes_of, running_nodes
 from .ports import NODES_MAX
+from .processes import RUN
 from .state import Cluster
 
 
@@ -23,7 +24,7 @@ def find_node(cluster: Cluster, word: str) -> Node:
 def find_running(cluster: Cluster, word: str) -> Node:
     node = find_node(cluster, word)
     if not node.process.is_running():
-        raise NotRunning(f'{node.name} is stopped: use "testnet/run start {word}"')
+        raise NotRunning(f'{node.name} is stopped: use "{RUN} start {word}"')
     return node
 
 
@@ -107,7 +108,7 @@ def add(cluster: Cluster, options: Namespace) -> None:
     if cluster.state.nodes == NODES_MAX:
         raise Failure(f"a cluster has at most {NODES_MAX} nodes")
     node = Node(cluster, cluster.state.nodes + 1)
-    node.set_program(options.program or processes.BIN / "shoal")
+    node.set_program(options.program or processes.SHOAL)
     try:
         node.start(network.peers_of(node))
     except BaseException:
@@ -124,7 +125,7 @@ def upgrade(cluster: Cluster, options: Namespace) -> None:
     """replace a node's process without disconnecting its miners"""
     node = find_running(cluster, options.node)
     with node.trying(options.program):
-        cluster.output([processes.BIN / "shoal", "upgrade", "--data", node.data])
+        cluster.output([processes.SHOAL, "upgrade", "--data", node.data])
     cluster.wait_for(node.name, node.check_begun)
     await_service(node)
 

@@ -11,10 +11,10 @@ from functools import partial
 from typing import Any
 
 from . import ports
-from .coins import AUXILIARY
+from .coins import AUXILIARY, EASIEST_BITS
 from .errors import Failure, Misuse, NotYet
 from .ports import LOOPBACK
-from .processes import BIN, IDLE, Process, stop
+from .processes import DEVCHAIN, IDLE, Process, stop
 from .state import Cluster
 
 SATS = 10**8
@@ -84,8 +84,10 @@ class Daemon:
         spacing = self.cluster.pace.block_s / (2.5 if self.is_aux else 1)
         flags = ["--aux"] if self.is_aux else [*self.cluster.coin.devchain_flags]
         flags += ["--hashrate", str(self.cluster.state.hashrate), "--spacing", str(spacing)]
+        if self.cluster.state.payees and not self.is_aux and not self.cluster.coin.is_regtest:
+            flags += ["--bits", EASIEST_BITS]
         flags += ["--transactions", "8", "--port", str(self.port), "--no-auth"]
-        self.process.start([BIN / "devchain", *flags, "--data", self.data])
+        self.process.start([DEVCHAIN, *flags, "--data", self.data])
         self.cluster.wait_for(f"the {self.name}", self.height)
 
     def generate(self) -> None:

@@ -11,15 +11,15 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-from . import build, listing, miners, network, ports
+from . import build, listing, miners, network, payees, ports
 from .coins import COINS
 from .daemons import LAST_CALL_S, FullNode, daemons_of
 from .errors import Failure, Misuse, NotYet
 from .nodes import nodes_of
-from .processes import BIN, SIGNALS, TOP, Process, stop
+from .processes import DEVCHAIN, HERE, IS_INSTALLED, MINER, RUN, SHOAL, SIGNALS, Process, stop
 from .state import STATE, Cluster, State, holder_of, locked, read_state
 
-MAINLINE = TOP / "testnet/mainline.py"
+MAINLINE = HERE / "mainline.py"
 TEMPORARY = ".temporary-testnet"  # `down` removes a directory whose own path is in this file
 PATH_BYTES_MAX = 107 - len("/node16/control.sock")  # the limit of a Unix socket
 OWN_PROCESS = re.compile(r"ports|mainline|coin|coin-peer|aux-coin|node\d*|miner-(\d+|on-demand)")
@@ -75,19 +75,30 @@ def claim_kept(folder: Path) -> None:
     (folder / TEMPORARY).unlink(missing_ok=True)
 
 
+def payees_in(pool: str) -> int:
+    """Only --payees lowers the smallest payout."""
+    outputs = re.search(r"^outputs = (\d+)", pool, re.M)
+    return int(outputs[1]) if outputs and re.search(r"^min_payout = 1\b", pool, re.M) else 0
+
+
 def plan(folder: Path, options: Namespace) -> State:
     """Refuses options that do not fit the chains in the directory."""
     coin = COINS[options.chain]
-    warms_up = options.has_miners and not options.detach
+    pool = (folder / "pool").read_text(errors="replace") if (folder / "pool").exists() else None
+    usual_payees = coin.payees if pool is None else payees_in(pool)
+    payee_count = usual_payees if options.payees is None else options.payees
+    warms_up = options.has_miners and not options.detach and not payee_count
     demo_hashrate = coin.demo_hashrate or coin.hashrate
     hashrate = options.hashrate or (demo_hashrate if warms_up else coin.hashrate)
-    if (folder / "pool").exists():
-        found = re.search(r"^chain = (\S+)", (folder / "pool").read_text(errors="replace"), re.M)
+    if pool is not None:
+        found = re.search(r"^chain = (\S+)", pool, re.M)
         if not found or found[1] not in COINS:
             raise Failure(f"{folder / 'pool'} is not the pool of a testnet: use another --data")
         coin = COINS[found[1]]
         if found[1] != options.chain:
             raise Failure(f"--data {folder}: its pool runs only {coin.chosen}")
+        if payee_count != usual_payees:
+            raise Failure(f"--data {folder}: its pool runs only with --payees {usual_payees}")
         before = read_state(folder).hashrate if (folder / STATE).exists() else coin.hashrate
         if not options.hashrate and before in (coin.hashrate, coin.demo_hashrate):
             hashrate = before
@@ -101,15 +112,18 @@ def plan(folder: Path, options: Namespace) -> State:
         home_addresses=options.home_addresses,
         is_verbose=options.verbose,
         warms_up=warms_up and hashrate == demo_hashrate,
+        payees=payee_count,
     )
 
 
 def prepare_programs(options: Namespace) -> None:
-    lists = ["build", "web", *(["strangers"] if options.strangers else [])]
-    build.prepare([] if options.no_install else lists, not options.no_build)
-    for name in build.PROGRAMS:
-        if not (BIN / name).exists():
-            raise Failure(f"{BIN / name} is missing: leave out --no-build")
+    if not IS_INSTALLED:
+        lists = ["build", "web", *(["strangers"] if options.strangers else [])]
+        build.prepare([] if options.no_install else lists, not options.no_build)
+    for program in (SHOAL, DEVCHAIN, MINER):
+        if not program.exists():
+            remedy = "install shoal and its testnet" if IS_INSTALLED else "leave out --no-build"
+            raise Failure(f"{program} is missing: {remedy}")
 
 
 def make_pool(cluster: Cluster) -> None:
@@ -117,7 +131,7 @@ def make_pool(cluster: Cluster) -> None:
     flags += [f"--{key}={value}" for key, value in daemons_of(cluster)[0].settings().items()]
     if cluster.coin.is_merged:
         flags.append("--aux-chain=devchain-aux")
-    cluster.output([BIN / "shoal", "pool", "new", *flags, cluster.folder / "pool"])
+    cluster.output([SHOAL, "pool", "new", *flags, cluster.folder / "pool"])
 
 
 def start_mainline(cluster: Cluster) -> str:
@@ -139,16 +153,24 @@ def start_all(cluster: Cluster, options: Namespace) -> None:
     cluster.save()
     for daemon in daemons_of(cluster):
         daemon.start()
+    staging = payees.StagingNode(cluster)
     if not (cluster.folder / "pool").exists():
+        if cluster.state.payees:
+            staging.data.mkdir(0o700, exist_ok=True)
         make_pool(cluster)
     if options.strangers:
         cluster.state.rendezvous_node = start_mainline(cluster)
         cluster.save()
+    needs_staging = cluster.state.payees > 0 and staging.data.exists()
+    if needs_staging:
+        payees.stage(staging)
     nodes = nodes_of(cluster)
     for i, node in enumerate(nodes):
         node.process.log.write_text("")
-        node.set_program(BIN / "shoal")
-        node.start(nodes[:i])
+        node.set_program(SHOAL)
+        node.start([staging] if needs_staging and i == 0 else nodes[:i])
+    if needs_staging:
+        payees.hand_over(staging, nodes)
     network.apply_groups(cluster)  # the last run may have ended in a split
     for node in nodes:
         cluster.wait_for(node.name, node.serving_status)
@@ -168,7 +190,7 @@ def up(options: Namespace) -> Cluster:
     with locked(folder, options.timeout):
         if running_in(folder):
             raise Failure(
-                f'a cluster is already running in {folder}: end it with "testnet/run down", '
+                f'a cluster is already running in {folder}: end it with "{RUN} down", '
                 "or give the new one another --data"
             )
         if options.data:
@@ -223,7 +245,7 @@ def down(folder: Path, timeout_s: float) -> None:
 def guarded(folder: Path) -> Iterator[None]:
     """Takes the cluster down if this process is killed, which closes the guard's input."""
     with subprocess.Popen(
-        ["sh", "-c", 'read -r _; exec "$0" down --data "$1"', TOP / "testnet/run", folder],
+        ["sh", "-c", 'read -r _; exec "$0" down --data "$1"', HERE / "run", folder],
         stdin=subprocess.PIPE,
         stdout=subprocess.DEVNULL,
         start_new_session=True,

@@ -7,6 +7,7 @@ from . import miners
 from .daemons import daemons_of
 from .errors import Failure
 from .nodes import Node, nodes_of
+from .processes import DEVCHAIN, MINER
 from .state import Cluster, write_json
 
 FILE = "testnet.json"
@@ -35,7 +36,9 @@ def describe(cluster: Cluster) -> dict[str, Any]:
         for daemon in daemons_of(cluster)
     }
     nodes = [describe_node(node) for node in nodes_of(cluster)]
-    return {"chain": cluster.state.chain, "nodes": nodes, **daemons}
+    programs = {"devchain": str(DEVCHAIN), "miner": str(MINER)}
+    pool = {"chain": cluster.state.chain, "payees": cluster.state.payees}
+    return {**pool, "nodes": nodes, **daemons, "programs": programs}
 
 
 def publish(cluster: Cluster) -> None:
@@ -112,7 +115,10 @@ def print_nodes(nodes: list[Node]) -> None:
 
 
 def print_urls(cluster: Cluster) -> None:
-    print(f"\nA pool with worthless coins is running on {cluster.state.chain}.\n")
+    print(f"\nA pool with worthless coins is running on {cluster.state.chain}.")
+    if cluster.state.payees:
+        print(f"Number of payees in every job: {cluster.state.payees}")
+    print()
     print_nodes(nodes_of(cluster))
     print()
     owner = miners.OWNERS[0]

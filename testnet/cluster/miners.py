@@ -8,7 +8,7 @@ from .daemons import daemons_of
 from .errors import Failure, NotYet
 from .network import await_agreement, peers_of
 from .nodes import Node, nodes_of
-from .processes import BIN, Command, Process, stop
+from .processes import MINER, RUN, Command, Process, stop
 from .state import Cluster
 
 ON_DEMAND_SPEED = 5  # times the cluster's hashrate
@@ -39,7 +39,7 @@ def command_of(owner: Owner, nodes: list[Node], hashrate: float, options: str = 
     flags += ["--user", f"{cluster.coin.addresses[owner.name]}.{owner.name}@{owner.team}"]
     flags += ["--password", password_of(cluster, owner) + options]
     flags += ["--hashrate", str(max(1, round(hashrate)))]
-    return [BIN / "miner", *flags, *(["--scrypt"] if cluster.coin.is_scrypt else [])]
+    return [MINER, *flags, *(["--scrypt"] if cluster.coin.is_scrypt else [])]
 
 
 def check_processor(cluster: Cluster) -> None:
@@ -116,7 +116,7 @@ def mine_block(node: Node) -> None:
 
     def check_accepted() -> None:
         if daemon.height() <= height:
-            raise NotYet(f'the daemon has not accepted it; see "testnet/run logs {node.number}"')
+            raise NotYet(f'the daemon has not accepted it; see "{RUN} logs {node.number}"')
 
     cluster.wait_for("the clock", check_clock)
     await_agreement(cluster, group, allows_tie=True)

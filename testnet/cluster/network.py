@@ -10,6 +10,7 @@ from .daemons import daemons_of
 from .errors import Failure, NotRunning, NotYet
 from .nodes import Node, running_nodes
 from .ports import NODES_MAX, peer_host
+from .processes import RUN
 from .state import Cluster
 
 BAN_S = 365 * 86400
@@ -29,7 +30,7 @@ def numbers_beside(node: Node) -> list[int]:
     for group in node.cluster.state.groups or [list(NUMBERS)]:
         if node.number in group:
             return group
-    raise Failure(f'{node.name} is in no group of the split: run "testnet/run heal" first')
+    raise Failure(f'{node.name} is in no group of the split: run "{RUN} heal" first')
 
 
 def peers_of(node: Node) -> list[Node]:
@@ -104,7 +105,7 @@ def check_agreement(nodes: list[Node], block: str, allows_tie: bool) -> None:
             raise NotYet(f"{both} have different best links")
         # After a split, a node fetches only a heavier chain.
         if status["tip"]["id"] != statuses[0]["tip"]["id"] and not allows_tie:
-            raise NotYet(f'{both} have different chains of equal work; "testnet/run mine" decides')
+            raise NotYet(f'{both} have different chains of equal work; "{RUN} mine" decides')
         if status["job"]["prev"] != block:
             raise NotYet(f"{node.name} does not work on the daemon's best block")
         if status["job"]["link_height"] != status["tip"]["height"] + 1:
@@ -113,7 +114,7 @@ def check_agreement(nodes: list[Node], block: str, allows_tie: bool) -> None:
 
 def await_agreement(cluster: Cluster, nodes: list[Node], allows_tie: bool = False) -> None:
     if not nodes:
-        raise NotRunning('no node is running: use "testnet/run start 1"')
+        raise NotRunning(f'no node is running: use "{RUN} start 1"')
     daemon = daemons_of(cluster)[0]
     cluster.wait_for(
         "the nodes to agree",

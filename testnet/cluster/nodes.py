@@ -15,6 +15,8 @@ from .state import Cluster
 
 SEEDS_MAX = 8
 ANSWER_S = 10
+# A long coinbase is there to try devices. Users can change this line in the node's file.
+TRIAL = "stratum-device-override = presumed"
 
 
 class Node:
@@ -84,7 +86,8 @@ class Node:
         """Names the next nodes of the group, as in a ring, and keeps the user's own settings."""
         others = [node for node in group if node.number != self.number]
         others.sort(key=lambda node: (node.number - self.number) % ports.NODES_MAX)
-        old = self.config.read_text().splitlines() if self.config.exists() else []
+        first = [TRIAL] if self.cluster.state.payees else []
+        old = self.config.read_text().splitlines() if self.config.exists() else first
         lines = [f"seed = {node.peer}" for node in others[:SEEDS_MAX]]
         lines += [line for line in old if not line.startswith("seed = ")]
         self.config.write_text("".join(f"{line}\n" for line in lines))
@@ -124,9 +127,8 @@ class Node:
         is_stranger = self.cluster.state.rendezvous_node is not None
         ports.check_free(self.endpoints)
         self.write_seeds([] if is_stranger else peers)
-        flags = [f"--{key}={value}" for key, value in self.settings().items()]
-        if not peers and not is_stranger:
-            flags.append("--first-node")
+        settings = self.settings() | ({} if peers or is_stranger else {"first-node": "1"})
+        flags = [f"--{key}={value}" for key, value in settings.items()]
         self.process.start([self.program, "node", *flags])
         self.cluster.wait_for(self.name, self.check_begun)
         if not self.token_file.exists() or not self.ask("tokens")["tokens"]:

@@ -49,7 +49,7 @@ def reserve(holder: Process) -> int:
             try:
                 lock.bind(f"\0shoal-testnet-{offset}")
                 check_free([(LOOPBACK, port + offset) for port in (RPC, DAEMON_PEER, AUX_RPC)])
-                for number in range(1, NODES_MAX + 1):
+                for number in range(1, NODES_MAX + 2):  # the last one stages payees
                     check_free(of_node(number, offset))
             except (OSError, Failure):
                 continue

@@ -12,8 +12,15 @@ from pathlib import Path
 
 from .errors import Failure
 
-TOP = Path(__file__).resolve().parents[2]
-BIN = TOP / "build/bin"
+# The folder of the script `run`. An installation has the programs there, too, instead of their
+# source: it is PREFIX/lib/shoal-testnet (node/packaging/testnet).
+HERE = Path(__file__).resolve().parents[1]
+TOP = HERE.parent
+IS_INSTALLED = (HERE / "devchain").is_file()
+BIN = HERE if IS_INSTALLED else TOP / "build/bin"
+SHOAL = TOP.parent / "bin/shoal" if IS_INSTALLED else BIN / "shoal"
+DEVCHAIN, MINER = BIN / "devchain", BIN / "miner"
+RUN = "shoal-testnet" if IS_INSTALLED else "testnet/run"  # the command, in messages
 POLL_S = 0.05
 STOP_S = 20
 SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)

@@ -12,7 +12,7 @@ from typing import TypeVar
 
 from .coins import COINS, Pace
 from .errors import Failure, NotRunning, NotYet
-from .processes import POLL_S, Command, Process, output, try_lock
+from .processes import POLL_S, RUN, Command, Process, output, try_lock
 
 T = TypeVar("T")
 STATE = "state.json"
@@ -27,6 +27,7 @@ class State:
     home_addresses: list[str]
     is_verbose: bool
     warms_up: bool = False  # the demo, if it starts with the built-in miners
+    payees: int = 0  # staged addresses
     port_offset: int = 0
     rendezvous_node: str | None = None
     groups: list[list[int]] = field(default_factory=list)  # empty unless it is split
@@ -46,7 +47,7 @@ def read_state(folder: Path) -> State:
         return State(**json.loads((folder / STATE).read_text()))
     except (ValueError, TypeError):
         raise Failure(
-            f'{folder / STATE} is damaged or from another version: run "testnet/run down", '
+            f'{folder / STATE} is damaged or from another version: run "{RUN} down", '
             "and delete the file"
         ) from None
 
@@ -59,7 +60,7 @@ def holder_of(folder: Path) -> Process:
 def check_up(folder: Path) -> None:
     if not holder_of(folder).is_running():
         raise NotRunning(
-            f'no cluster is running in {folder}: start one with "testnet/run --detach", '
+            f'no cluster is running in {folder}: start one with "{RUN} --detach", '
             "or name another with --data"
         )
 
@@ -98,7 +99,7 @@ class Cluster:
         self.state = state
         self.timeout_s = timeout_s
         self.coin = COINS[state.chain]
-        self.pace = Pace(self.coin, state.hashrate)
+        self.pace = Pace(self.coin, state.hashrate, state.payees)
 
     def save(self) -> None:
         write_json(self.folder / STATE, asdict(self.state))

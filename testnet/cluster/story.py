@@ -12,6 +12,7 @@ from . import accounts, miners, warm_up
 from .daemons import SATS, Daemon, daemons_of
 from .errors import Failure
 from .nodes import Node, nodes_of
+from .processes import RUN
 from .state import Cluster, holder_of, read_state
 
 TURN_S = 0.25
@@ -52,6 +53,8 @@ class Story:
         if state.warms_up:
             parts = ", ".join(f"{owner.name} {100 * owner.part:.0f} %" for owner in miners.OWNERS)
             print(f"Three miners share {state.hashrate:,} hashes a second: {parts}.")
+        if state.payees:
+            print("The payees are made-up addresses with one staged share each.")
         print(f"Each block pays for recent shares. A new share counts after {delay} blocks.")
         if cluster.coin.is_merged:
             print('The same work also finds "aux blocks", which pay in a second coin.')
@@ -164,7 +167,7 @@ class Story:
         parts: list[Node | Daemon] = [*nodes, *self.daemons]
         stopped = {part.name for part in parts if not part.process.is_running()}
         for name in sorted(stopped - self.stopped):
-            self.say(f'{name} has stopped; "testnet/run start {name.split()[-1]}" restarts it')
+            self.say(f'{name} has stopped; "{RUN} start {name.split()[-1]}" restarts it')
         self.stopped = stopped
 
     def follow(self, seconds: int) -> None:

@@ -44,8 +44,18 @@ def is_warm(cluster: Cluster) -> bool:
     return True
 
 
+def age_shares(cluster: Cluster) -> None:
+    """Adds the blocks after which all shares count.
+
+    After six levels without a link, a block would pay only its finder, so a link must follow. It is
+    detached (protocol, section 5), so it earns no credit and the parts stay exact.
+    """
+    for _ in range(delay_blocks(cluster)):
+        daemons_of(cluster)[0].generate()
+
+
 def run(cluster: Cluster) -> None:
-    nodes, daemon = nodes_of(cluster), daemons_of(cluster)[0]
+    nodes = nodes_of(cluster)
 
     def mine_link(owner: miners.Owner) -> None:
         miners.mine_link(nodes[miners.OWNERS.index(owner) % len(nodes)], owner)
@@ -59,9 +69,6 @@ def run(cluster: Cluster) -> None:
     random.shuffle(turns)
     for owner in turns:
         mine_link(owner)
-    for _ in range(delay_blocks(cluster)):
-        daemon.generate()
-    # After six levels without a link, a block would pay only its finder. The link that ends this
-    # state is detached (protocol, section 5), so it earns no credit and the parts stay exact.
+    age_shares(cluster)
     mine_link(random.choice(turns))
     cluster.wait_for("the warm-up", check_warm)

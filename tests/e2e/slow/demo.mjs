@@ -176,12 +176,19 @@ async function tryTwoCoins() {
 
 async function tryCash(name, clock, delay, coins) {
     setClock(clock);
-    const demo = new Demo(`demo-${name}`, ['--cash', '--nodes', '2']);
+    const demo = new Demo(`demo-${name}`, ['--cash', '--payees', '0', '--nodes', '2']);
     await demo.says(`${name}: a share counts after ${delay} blocks`,
                     new RegExp(`counts after ${delay} blocks`));
     await demo.says(`${name}: a block is worth ${coins} coins`,
                     new RegExp(`pays ${coins}\\.\\d+ coins`));
     await demo.checkWarmUp();
+    await demo.stop();
+}
+
+async function tryPayees(name, clock) {
+    setClock(clock);
+    const demo = new Demo(`demo-${name}`, ['--cash']);
+    await demo.says(`${name}: the 60 payees share a row`, /^ +60 staged +100\.0 % of the work/m);
     await demo.stop();
 }
 
@@ -207,5 +214,7 @@ await script('demo', async () => {
     await tryTwoCoins();
     await tryStrangers();
     await tryCash('cash', USUAL_DAY_S, 6, 50);
+    await tryPayees('payees', USUAL_DAY_S);
     await tryCash('fast-cash', CASH_ACTIVATION_S + 3600, 60, 5);
+    await tryPayees('fast-payees', CASH_ACTIVATION_S + 7200);
 });

@@ -1,8 +1,8 @@
 // The cluster of testnet/run, as an ordinary user: the recipes of its page, each command, wrong
 // input, a real full node, and the ports for a device. slow/demo has the run in the foreground.
 import { execFileSync } from 'node:child_process';
-import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync }
-    from 'node:fs';
+import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, readdirSync, symlinkSync,
+         writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import { MissingProgram, WAIT_S, check, checkEqual, checkReached, part, script, skip, waitFor }
@@ -10,9 +10,9 @@ import { MissingProgram, WAIT_S, check, checkEqual, checkReached, part, script, 
 import { lendClock } from '../lib/clock.mjs';
 import { enterOwnNetwork } from '../lib/netns.mjs';
 import { BIN, TOP, findProgram, isAlive, runCommand } from '../lib/processes.mjs';
+import { followRecipes, recipe } from '../lib/recipes.mjs';
 import { StratumMiner } from '../lib/stratum.mjs';
 
-const PAGE = readFileSync(join(TOP, 'docs/development/testnet.md'), 'utf8');
 const HOME = '/mnt'; // of this script's own mounts; the user may be unable to read the checkout
 const HOME_IP = '192.168.77.20';
 const [FAILED, MISUSED, NOT_RUNNING] = [1, 2, 3];
@@ -28,6 +28,7 @@ function install() {
     cpSync(join(TOP, 'testnet'), join(HOME, 'testnet'), { recursive: true });
     for (const name of ['shoal', 'devchain', 'miner'])
         cpSync(join(BIN, name), join(HOME, 'build/bin', name));
+    symlinkSync('../../testnet/run', join(HOME, 'build/bin/shoal-testnet'));
     mkdirSync(join(HOME, 'tmp'));
     chmodSync(join(HOME, 'tmp'), 0o1777);
     clock = lendClock(HOME);
@@ -43,7 +44,7 @@ function shell(lines) {
         [...user, 'sh', '-ec', lines.replaceAll('--detach', `--detach ${AS_BUILT}`)],
         { cwd: HOME, timeoutMs: 300000,
           env: { HOME, TMPDIR: join(HOME, 'tmp'), TESTNET_DATA: '', SHOAL_SECRET: 'of another',
-                 ...clock } });
+                 PATH: `${HOME}/build/bin:${process.env.PATH}`, ...clock } });
 }
 
 async function output(lines) {
@@ -57,26 +58,12 @@ const run = (...commands) => output(commands.map((words) => `testnet/run ${words
 const ask = async (words) => JSON.parse(await run(`${words} --json`));
 const column = async (key) => (await ask('status')).nodes.map((node) => node[key]).join();
 const portOf = (url) => Number(new URL(url).port);
-const recipe = (title) => new RegExp(`# ${title}\n.*?\`\`\`sh\n(.*?)\`\`\``, 's').exec(PAGE)[1];
 
 async function refuses(words, status, named) {
     const { code, error } = await shell(`testnet/run ${words}`);
     check(`"${words}" ends with ${status}, and names ${named}`,
           code === status && error.startsWith('testnet/run: ') && error.includes(named),
           `${code}: ${error}`);
-}
-
-async function tryRecipes() {
-    const follow = (title) =>
-        output(`trap 'testnet/run down; echo "$TESTNET_DATA"' EXIT\n${recipe(title)}`);
-    check('a miner fails over', /\bmine\b/.test(await follow('Test a miner')));
-    check('an API client has its data', await follow('Test an API client'));
-    const data = (await follow('Watch a partition heal')).trim().split('\n').at(-1);
-    const [left, right, healed] = ['left', 'right', 'healed'].map((name) =>
-        readFileSync(join(data, name), 'utf8').match(/^\w{64}$/gm));
-    check('each side of the split had shares of its own',
-          left.some((id) => !right.includes(id)) && right.some((id) => !left.includes(id)));
-    check('no credit is lost', [...left, ...right].every((id) => healed.includes(id)));
 }
 
 async function tryNodes() {
@@ -116,7 +103,7 @@ async function tryNodes() {
 
 // On regtest, each block is exactly one link.
 async function tryTie() {
-    await run('--detach --cash --nodes 2 --no-miners', 'split 1 2', 'mine', 'mine --node 2');
+    await run('--detach --cash --payees 0 --nodes 2 --no-miners', 'split 1 2', 'mine', 'mine --node 2');
     const links = (await column('link')).split(',');
     await run('heal', 'mine', 'wait');
     check('"wait" includes the shares of the other side',
@@ -142,7 +129,7 @@ async function tryDaemon() {
 async function tryDirectories() {
     await refuses('status', NOT_RUNNING, '--detach');
     for (const words of ['--nodes 17', '--hashrate fast', '--daemon none', '--cash --merged',
-                         '--lan status', 'dance'])
+                         '--lan status', '--payees 1001', '--payees 0 status', 'dance'])
         await refuses(words, MISUSED, words.split(' ')[0]);
     const second = '--data "tmp/a b"';
     await Promise.all([run('--detach --no-miners'), run(`--detach --hashrate 100k ${second}`)]);
@@ -235,6 +222,61 @@ async function tryFullNode(name, program) {
                'block 2,block 3,block 4');
 }
 
+// The scripts that the daemon's newest block pays.
+async function paidByTip() {
+    const { daemon } = await ask('status');
+    const call = async (method, ...params) => (await (await fetch(daemon.rpc_url,
+        { method: 'POST', body: JSON.stringify({ method, params }) })).json()).result;
+    const { tx } = await call('getblock', await call('getbestblockhash'), 2);
+    return new Set(tx[0].vout.filter(({ value }) => value > 0).map((out) => out.scriptPubKey.hex));
+}
+
+// After eight blocks, the miners' own shares count, too.
+async function tryPayees() {
+    for (const [words, count] of [['--payees 1', 1], ['--payees 130 --nodes 2', 130],
+                                  ['--merged --payees 48', 48], ['--cash', 60]]) {
+        await run(`--detach --no-miners ${words}`);
+        for (const blocks of [1, 8]) {
+            await run(`mine ${blocks}`);
+            checkEqual(`${words}: after "mine ${blocks}", a block pays all`,
+                       (await paidByTip()).size, count);
+        }
+        if (words === '--cash')
+            checkEqual('it has three nodes', await column('state'), 'serving,serving,serving');
+        await run('down');
+    }
+    const kept = '--detach --no-miners --data tmp/kept';
+    await run(`${kept} --payees 5`, 'down --data tmp/kept');
+    await refuses(`${kept} --payees 6`, FAILED, '--payees 5');
+    const { job } = JSON.parse(await output(`testnet/run ${kept} >/dev/null
+        testnet/run --data tmp/kept shoal 1 status --json
+        testnet/run down --data tmp/kept >/dev/null`));
+    checkEqual('a directory keeps its payees', job.outputs, 5);
+}
+
+// Firmware on a PC has the name and the suggested difficulty of its device.
+async function tryEmulator() {
+    for (const words of ['--cash --nodes 1', '--cash --payees 0 --nodes 1', '--payees 48']) {
+        await run(`--detach --hashrate 20k ${words}`);
+        const { nodes, daemon, programs } = await ask('status');
+        const { code, error } = await shell(`${programs.miner} --url ${nodes[0].stratum_url} \
+            --user ${daemon.addresses.ana} --agent bitaxe/BM1370/v2.14.2 \
+            --suggest-difficulty 1000 --hashrate 200k --shares 1 --seconds ${WAIT_S}`);
+        check(`${words}: emulated firmware finds a share`, code === 0, error);
+        await run('down');
+    }
+}
+
+async function tryHelp() {
+    const kinds = /--fault (\S+)/.exec(await output('build/bin/devchain --help'))[1].split('|');
+    for (const words of ['--help', 'fault --help']) {
+        const help = await run(words);
+        const missing = kinds.filter((kind) => !new RegExp(`^  ${kind} +\\w`, 'm').test(help));
+        check(`"${words}" explains each fault of the daemon`,
+              kinds.length > 1 && missing.length === 0, String(missing));
+    }
+}
+
 async function tryDevice() {
     await refuses('--detach --lan', FAILED, '--lan');
     system(`ip link add home type veth peer name router; ip link set home up
@@ -251,6 +293,13 @@ async function tryDevice() {
     check('a Bitaxe gets a share in 2 to 10 seconds',
           bitaxe.difficulty >= 512 && bitaxe.difficulty <= 2800, String(bitaxe.difficulty));
     bitaxe.connection.close();
+    const s19 = new StratumMiner(portOf(url),
+        { host: HOME_IP, user: daemon.addresses.ana, agent: 'Antminer S19/Fri Apr 12 2024' });
+    await s19.connect();
+    await waitFor('a job', WAIT_S, () => s19.job !== null);
+    check('a stock S19 gets 48 of the longest outputs, despite its presumed limit',
+          JSON.stringify(s19.job).match(/225120[0-9a-f]{64}/g)?.length === 48);
+    s19.connection.close();
     await refuses('mine', FAILED, '--hashrate');
 }
 
@@ -260,9 +309,9 @@ await script('testnet', async () => {
     install();
     const before = processes().join();
     for (const [name, story] of Object.entries({
-        recipes: tryRecipes, nodes: tryNodes, tie: tryTie, daemon: tryDaemon,
+        recipes: () => followRecipes(output, '/'), nodes: tryNodes, tie: tryTie, daemon: tryDaemon,
         directories: tryDirectories, files: tryFilesOfTheUser, home: tryHomeOfTheUser,
-        killed: tryKilledDemo,
+        killed: tryKilledDemo, payees: tryPayees, emulator: tryEmulator, help: tryHelp,
         litecoind: () => tryFullNode('litecoind', findProgram('litecoind')),
         bitcoind: () => tryFullNode('bitcoind', process.env.SHOAL_BITCOIND),
         device: tryDevice })) {
