@@ -46,7 +46,7 @@ export class Chroot {
     }
 
     run(...command) {
-        return runCommand('env', this.words(this.user, command));
+        return runCommand('env', this.words(this.user, command), { timeoutMs: this.timeoutMs });
     }
 
     // Returns the output of a command that must succeed.

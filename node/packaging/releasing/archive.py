@@ -15,18 +15,19 @@ from program import Program, needed_by
 USER_PREFIX = "/PREFIX"
 
 
-def install(program: Program, prefix: str, folder: pathlib.Path) -> pathlib.Path:
+def install(program: Program, prefix: str, folder: pathlib.Path, *options: str) -> pathlib.Path:
     output("env", f"DESTDIR={folder}", "cmake", "--install", program.tree, "--strip",
-           "--prefix", prefix)
+           "--prefix", prefix, *options)
     return folder / prefix.lstrip("/")
 
 
 def add_program(program: Program, stage: pathlib.Path, top: pathlib.Path) -> None:
     """The files of `cmake --install`, with unit and configuration for both kinds of service."""
     system = install(program, "/usr/local", stage)
+    install(program, "/usr/local", stage, "--component", "testnet")
     user = install(program, USER_PREFIX, stage)
-    top.mkdir(parents=True)
-    for folder in ["bin", "share"]:
+    (top / "lib").mkdir(parents=True)
+    for folder in ["bin", "lib/shoal-testnet", "share"]:
         (system / folder).rename(top / folder)
     for kind, files in {
         "system": [system / "lib/systemd/system/shoal.service", stage / "etc/shoal/shoal.conf"],
@@ -41,7 +42,7 @@ def add_program(program: Program, stage: pathlib.Path, top: pathlib.Path) -> Non
 def add_libraries(program: Program, folder: pathlib.Path) -> list[str]:
     """Returns their file names."""
     folder.mkdir(parents=True)
-    wanted = needed_by(program.file)
+    wanted = [name for file in [program.file, *program.testnet_files] for name in needed_by(file)]
     while wanted:
         name = wanted.pop()
         if program.owners[name].name != "libc6" and not (folder / name).exists():

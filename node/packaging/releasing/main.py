@@ -35,7 +35,8 @@ def main(architectures: list[str]) -> None:
         print(f"release: building for {architecture}", flush=True)
         program = Program(architecture)
         program.build()
-        package = program.write_package(NEW)
+        package = program.write_package("shoal", NEW)
+        program.write_package("shoal-testnet", NEW)
         archive.write(program, NEW)
         image.write(program, package, NEW)
     sums = "".join(f"{hashlib.sha256(path.read_bytes()).hexdigest()}  {path.name}\n"

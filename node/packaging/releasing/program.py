@@ -1,4 +1,4 @@
-"""Builds the program and the Debian package for one processor.
+"""Builds the programs and the Debian packages for one processor.
 
 Whatever this machine runs, the compiler is that of tools.py. The libraries are those of Debian 12,
 so that the result also runs on later releases. Package, archive and image contain the same program.
@@ -47,6 +47,7 @@ class Program:
         self.folder = TOP / "build/dist-work" / architecture
         self.tree = self.folder / "build"
         self.file = self.tree / "bin/shoal"
+        self.testnet_files = [self.tree / "bin/devchain", self.tree / "bin/miner"]
         self.root = self.folder / "root"
         self.libraries = self.root / f"usr/lib/{PROCESSORS[architecture]}-linux-gnu"
         self.mirror = Mirror(self.folder / "apt", SUITE, architecture)
@@ -77,7 +78,8 @@ class Program:
         }
         output("cmake", "-S", TOP, "-B", self.tree, "--preset", "dist",
                *(f"-D{name}={value}" for name, value in variables.items()))
-        subprocess.run(["cmake", "--build", self.tree, "--target", "extras"], check=True)
+        subprocess.run(["cmake", "--build", self.tree, "--target", "extras", "testnet_extras"],
+                       check=True)
 
     def write_licenses(self, packages: Iterable[Package], folder: pathlib.Path) -> None:
         """One file for each source package, with its version."""
@@ -88,19 +90,23 @@ class Program:
             head = f"From the source package {name} {version} of Debian 12.\n\n"
             (folder / f"{name}.txt").write_bytes(head.encode() + text)
 
-    def dependencies(self) -> str:
+    def dependencies(self, config: pathlib.Path, files: list[pathlib.Path]) -> str:
         """The field Depends. dpkg-shlibdeps would look at the libraries of this machine."""
-        libraries = {self.owners[name] for name in needed_by(self.file)}
-        others = find(r'CPACK_DEBIAN_PACKAGE_DEPENDS "(.*)"', self.tree / "CPackConfig.cmake")
+        libraries = {self.owners[name] for file in files for name in needed_by(file)}
+        others = find(r'CPACK_DEBIAN_PACKAGE_DEPENDS\s+"(.*)"', config)
         # Two numbers of the version: the updates of a Debian release change no interface.
         wanted = [f"{one.name} (>= {'.'.join(re.split('[.-]', one.version)[:2])})"
                   for one in libraries]
         return ", ".join([others, *sorted(wanted)])
 
-    def write_package(self, dist: pathlib.Path) -> pathlib.Path:
-        output("cpack", "--config", self.tree / "CPackConfig.cmake", "-B", self.folder,
+    def write_package(self, name: str, dist: pathlib.Path) -> pathlib.Path:
+        config, files = {
+            "shoal": (self.tree / "CPackConfig.cmake", [self.file]),
+            "shoal-testnet": (self.tree / "CPackTestnet.cmake", self.testnet_files),
+        }[name]
+        output("cpack", "--config", config, "-B", self.folder,
                "-D", "CPACK_DEBIAN_PACKAGE_SHLIBDEPS=OFF",
                "-D", f"CPACK_DEBIAN_PACKAGE_ARCHITECTURE={self.architecture}",
-               "-D", f"CPACK_DEBIAN_PACKAGE_DEPENDS={self.dependencies()}")
-        return (self.folder / "shoal.deb").rename(
-            dist / f"shoal_{self.version}_{self.architecture}.deb")
+               "-D", f"CPACK_DEBIAN_PACKAGE_DEPENDS={self.dependencies(config, files)}")
+        return (self.folder / f"{name}.deb").rename(
+            dist / f"{name}_{self.version}_{self.architecture}.deb")

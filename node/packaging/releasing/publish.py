@@ -23,7 +23,8 @@ from versions import (NOTES, check_copies, check_heading, check_tags_are_fetched
 VERSION = version_in(read("CMakeLists.txt"))
 DIST = TOP / "build/dist"
 SUMS = DIST / "SHA256SUMS"
-PACKAGES = [DIST / f"shoal_{VERSION}_{name}.deb" for name in PROCESSORS]
+PACKAGES = [DIST / f"{package}_{VERSION}_{name}.deb"
+            for package in ["shoal", "shoal-testnet"] for name in PROCESSORS]
 ARCHIVES = [DIST / f"shoal-{VERSION}-linux-{name}.tar.gz" for name in PROCESSORS]
 IMAGES = [DIST / f"shoal-{VERSION}-image-{name}.oci.tar" for name in PROCESSORS]
 SOURCES = DIST / f"shoal-{VERSION}-debian-sources.tar"
