@@ -364,12 +364,13 @@ static double difficulty_on_testnet4(int of_tip)
     snprintf(info, sizeof(info),
              "{\"result\":{\"chain\":\"testnet4\",\"blocks\":7,\"difficulty\":%d},\"error\":null}",
              of_tip);
-    const struct fake_daemon_settings settings = {.recorded_method = "getblockchaininfo",
-                                                  .recorded_body = info};
+    const struct fake_daemon_settings settings = {
+        .recorded_method = "getblockchaininfo", .recorded_body = info, .recorded_status = 200};
     start(&thread, &settings, 7);
     snprintf(url, sizeof(url), "http://127.0.0.1:%u", fake_daemon_port(thread.daemon));
-    assert_true(pool_daemon_check(&(struct pool_daemon){.url = url},
-                                  chain_params_by_name("testnet4"), nullptr, &found, &error));
+    if (!pool_daemon_check(&(struct pool_daemon){.url = url}, chain_params_by_name("testnet4"),
+                           nullptr, &found, &error))
+        fail_msg("%s", error.text);
     net_wake_send(thread.end);
     pthread_join(thread.thread, nullptr);
     clear(&thread);
