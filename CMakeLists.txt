@@ -81,4 +81,4 @@ add_subdirectory(stratum)
 # ctest builds what it runs.
 add_subdirectory(testnet EXCLUDE_FROM_ALL)
 add_subdirectory(tests EXCLUDE_FROM_ALL)
-add_subdirectory(node/packaging/testnet)
+include(node/packaging/testnet/rules.cmake) # needs the targets of testnet

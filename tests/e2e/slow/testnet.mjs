@@ -103,7 +103,8 @@ async function tryNodes() {
 
 // On regtest, each block is exactly one link.
 async function tryTie() {
-    await run('--detach --cash --payees 0 --nodes 2 --no-miners', 'split 1 2', 'mine', 'mine --node 2');
+    await run('--detach --cash --payees 0 --nodes 2 --no-miners', 'split 1 2', 'mine',
+              'mine --node 2');
     const links = (await column('link')).split(',');
     await run('heal', 'mine', 'wait');
     check('"wait" includes the shares of the other side',

@@ -2,15 +2,16 @@
 # installs it, because the default target lacks its programs.
 include(GNUInstallDirs)
 set(only COMPONENT testnet EXCLUDE_FROM_ALL)
-set(made ${CMAKE_CURRENT_BINARY_DIR})
+set(here ${CMAKE_CURRENT_LIST_DIR})
+set(made ${CMAKE_BINARY_DIR}/node/packaging)
 set(source ${CMAKE_SOURCE_DIR}/testnet)
 # testnet/cluster/processes.py finds shoal from here.
 set(own lib/shoal-testnet)
 set(docs ${CMAKE_INSTALL_DATAROOTDIR}/doc/shoal-testnet)
 
 add_custom_command(OUTPUT ${made}/shoal-testnet.1.gz
-  COMMAND gzip -9nc ${CMAKE_CURRENT_SOURCE_DIR}/shoal-testnet.1 > ${made}/shoal-testnet.1.gz
-  DEPENDS shoal-testnet.1 VERBATIM)
+  COMMAND gzip -9nc ${here}/shoal-testnet.1 > ${made}/shoal-testnet.1.gz
+  DEPENDS ${here}/shoal-testnet.1 VERBATIM)
 add_custom_target(testnet_extras DEPENDS ${made}/shoal-testnet.1.gz)
 add_dependencies(testnet_extras extras devchain miner)
 
@@ -24,7 +25,8 @@ install(DIRECTORY ${source}/cluster DESTINATION ${own} ${only}
 file(CREATE_LINK ../${own}/run ${made}/shoal-testnet SYMBOLIC)
 install(FILES ${made}/shoal-testnet DESTINATION bin ${only})
 install(FILES ${made}/shoal-testnet.1.gz DESTINATION ${CMAKE_INSTALL_MANDIR}/man1 ${only})
-install(FILES ../copyright ${made}/../changelog.gz DESTINATION ${docs} ${only})
+install(FILES ${here}/../copyright ${made}/changelog.gz DESTINATION ${docs} ${only})
 
-get_directory_property(package_version DIRECTORY .. DEFINITION CPACK_DEBIAN_PACKAGE_VERSION)
-configure_file(package.cmake.in ${CMAKE_BINARY_DIR}/CPackTestnet.cmake @ONLY)
+get_directory_property(package_version DIRECTORY node/packaging
+  DEFINITION CPACK_DEBIAN_PACKAGE_VERSION)
+configure_file(${here}/package.cmake.in ${CMAKE_BINARY_DIR}/CPackTestnet.cmake @ONLY)
