@@ -1,5 +1,6 @@
 #include "node/view/problems/checklist.h"
 #include <inttypes.h>
+#include "node/coin/test_networks.h"
 #include "node/io/daemon/local.h"
 #include "node/view/work/borrowing.h"
 #include "node/view/work/daemons.h"
@@ -128,9 +129,11 @@ static void describe_miner(const struct view *view, bool is_private, struct chec
     char host[VIEW_HOST_SIZE];
     step->state = "done";
     if (work->plan.supply[STRATUM_ONE_COIN] == SUPPLY_NONE) {
+        // In a trial, a fall-back pool would keep the miner for as long as the node is alone.
         set(step, "waiting", "No work for your miner yet",
-            view->config->upstream_url.count > 0
-                ? "Your fall-back pool gives it none either."
+            view->config->upstream_url.count > 0 ? "Your fall-back pool gives it none either."
+            : chain_real_network(view->pool->chain) != nullptr
+                ? "It needs your synced full node."
                 : "With a fall-back pool, it can mine there meanwhile.");
     } else if (totals.sessions_authorized == 0) {
         describe_absent_miner(view, &own, step);

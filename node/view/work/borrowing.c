@@ -3,6 +3,7 @@
 #include <math.h>
 #include "node/base/text/units.h"
 #include "node/coin/chain_names.h"
+#include "node/coin/test_networks.h"
 #include "node/io/pool/coins.h"
 #include "node/mining/loans/lender.h"
 #include "node/view/work/daemons.h"
@@ -214,7 +215,7 @@ static void explain(const struct view *view, enum coin coin, struct view_borrowi
                      " To replace the barred lender, name a lender that you trust (set lender). To "
                      "use it again, turn borrowing off and on.");
     if (!is_active && (coin == COIN_OWN || view->config->aux_required) &&
-        view->config->upstream_url.count == 0)
+        view->config->upstream_url.count == 0 && chain_real_network(view->pool->chain) == nullptr)
         error_append(&borrowing->advice,
                      " To mine elsewhere meanwhile, add a fall-back pool (upstream-url).");
 }

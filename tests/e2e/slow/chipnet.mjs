@@ -93,6 +93,9 @@ async function setUp(watched) {
 /** Step 3. slow/full_node_service.mjs runs such commands; the mock takes their configuration. */
 async function installFullNode(watched, network) {
     await watched.page.click('text=Open the dashboard');
+    await watched.waitForText('#checklist', 'Show me how');
+    const steps = await watched.page.textContent('#checklist') + (await command('status')).out;
+    check('the checklist proposes no fall-back pool', !/fall-?back/.test(steps), steps);
     const commands = await copyCommands(watched);
     await watched.waitForText('#set-daemon', '29.2.1 or later');
     await judgeLook(watched, 'chipnet-full-node');
