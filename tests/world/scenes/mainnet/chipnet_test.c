@@ -360,3 +360,27 @@ WORLD_TEST(only_blocks_with_work_show_that_a_full_node_is_behind)
     assert_false(looks_behind(world, FAST_MARK_S + 1));
     assert_true(looks_behind(world_begin_again(world), FAST_MARK_S));
 }
+
+// The other block is dated before the mark and arrives minutes later, but it has more work.
+WORLD_TEST(easy_block_that_a_usual_one_replaces_pays_nothing_and_shows_no_fault)
+{
+    struct mainnet net = begin_fast(world, PEER_WITH_DAEMON);
+    struct rig *rig = add_rig(net.node, 0);
+    struct mainnet_daemon *apart = mainnet_daemon_copy(net.daemon, "apart");
+    mainnet_daemon_mine(apart);
+    world_advance(world, 15 * MINUTE);
+    assert_int_equal(rig_job(rig)->bits, CHIPNET_EASY_BITS);
+    mainnet_find_pool_block(&net, rig);
+    mainnet_daemon_follow(net.daemon, apart);
+    world_until(world, hash_equal(&rig_job(rig)->prev, &tip_of(apart)->id), 2 * SECOND);
+    for (int i = 0; i < 20; i++) {
+        world_advance(world, MINUTE);
+        mainnet_mine(&net);
+    }
+    struct json_value page = shoal_ask(net.node, "{\"command\":\"payments\",\"address\":\"%s\"}",
+                                       mainnet_chipnet()->addresses[0].text);
+    assert_int_equal(integer_at(page, "total"), 0);
+    assert_int_equal(count_at(page, "orphaned"), 1);
+    assert_string_equal(text_at(page, "orphaned.0.loss"), "race");
+    assert_false(loans_reports_loss(net.node) || loans_reports_loss(net.peer));
+}
