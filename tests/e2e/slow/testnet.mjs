@@ -299,7 +299,7 @@ async function tryDevice() {
     await s19.connect();
     await waitFor('a job', WAIT_S, () => s19.job !== null);
     check('a stock S19 gets 48 of the longest outputs, despite its presumed limit',
-          JSON.stringify(s19.job).match(/225120[0-9a-f]{64}/g)?.length === 48);
+          (s19.job.coinbase1 + s19.job.coinbase2).match(/225120[0-9a-f]{64}/g)?.length === 48);
     s19.connection.close();
     await refuses('mine', FAILED, '--hashrate');
 }
