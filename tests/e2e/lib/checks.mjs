@@ -10,6 +10,7 @@ let scriptName = '';
 let passed = 0;
 let failed = 0;
 let skipped = 0;
+const openParts = new Set();
 
 function seconds() {
     return ((performance.now() - began) / 1000).toFixed(1).padStart(6);
@@ -50,7 +51,7 @@ export async function waitFor(what, secondsMax, condition) {
     let last = '';
     for (let pauseMs = 5; performance.now() < deadline; pauseMs = Math.min(2 * pauseMs, 100)) {
         try {
-            const value = await condition();
+            const value = await within(secondsMax + WAIT_S, 'its answer', condition());
             if (value)
                 return value;
             last = '';
@@ -95,6 +96,8 @@ export function sleep(ms) {
 
 // Runs a part of a script. An exception counts as one failed check, and the next parts still run.
 export async function part(name, run) {
+    const open = { name, since: seconds().trim() };
+    openParts.add(open);
     try {
         await run();
     } catch (error) {
@@ -103,6 +106,13 @@ export async function part(name, run) {
         else
             check(name, false, error.stack);
     }
+    openParts.delete(open);
+}
+
+// tests/e2e/run ends a script that takes too long. Its summary shows only the failed checks.
+function failOpenParts() {
+    for (const { name, since } of openParts)
+        check(name, false, `it began at ${since} s, and has not ended`);
 }
 
 async function checkEnds() {
@@ -119,6 +129,7 @@ async function checkEnds() {
 export async function script(name, run) {
     scriptName = name;
     say(name);
+    process.prependListener('SIGTERM', failOpenParts);
     await part('the script', run);
     const hasChecked = passed > 0;
     await checkEnds();

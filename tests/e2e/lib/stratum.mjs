@@ -217,10 +217,14 @@ export class StratumMiner {
     /** Submits a share whose hash meets the condition, and returns it once it is accepted.
      *  @param {(pow: bigint) => boolean} [isWanted] */
     async find(isWanted) {
+        const deadline = performance.now() + 2 * WAIT_S * 1000;
         let share;
         for (let hashes = 1; (share = this.hashOnce(isWanted)) === null; hashes++) {
-            if (hashes % HASHES_PER_TURN[this.options.algorithm] === 0)
-                await setImmediate();
+            if (hashes % HASHES_PER_TURN[this.options.algorithm] !== 0)
+                continue;
+            if (performance.now() > deadline)
+                throw new Error(`no such share at difficulty ${this.difficulty}`);
+            await setImmediate();
         }
         await within(WAIT_S, 'the answer to a share', this.allAnswered());
         if (share.answer?.result !== true)
