@@ -138,12 +138,13 @@ PREVIOUS = "tests/support/previous_release"
 # A node takes each variable SHOAL_* for a setting, so a program gets only those that it reads.
 VARIABLES = {
     "tests/chain_data/run": ["SHOAL_CHAIN_DATA"],
-    E2E: ["SHOAL_BITCOINCASHD", "SHOAL_BITCOIND", "SHOAL_DOGECOIND"],
+    E2E: ["SHOAL_BCHD", "SHOAL_BITCOINCASHD", "SHOAL_BITCOIND", "SHOAL_DOGECOIND"],
     PREVIOUS: ["SHOAL_RELEASED"],
 }
 # What the scripts say when they skip the real full node of a coin.
 FULL_NODES = {"Bitcoin": "SHOAL_BITCOIND is not set",
               "Bitcoin Cash": "SHOAL_BITCOINCASHD is not set",
+              "Bitcoin Cash on bchd": "SHOAL_BCHD is not set",
               "Litecoin": "litecoind is not installed",
               "Dogecoin": "SHOAL_DOGECOIND is not set"}
 PACKAGING = ["node/packaging", "tests/package"]

@@ -1,5 +1,6 @@
 // Payout addresses of all five script kinds, derived from a seed without private keys. Has its own
 // encoders for base58check, bech32, bech32m and CashAddr, independent of the node.
+import { hash as digest } from 'node:crypto';
 import { sha256, sha256d } from './bytes.mjs';
 
 // Address versions and prefixes of the chains in docs/protocol/protocol.md, section 1.
@@ -144,4 +145,11 @@ export function factoryAddress(chain) {
 export function addressOf(chain, kind, seed) {
     const [address, script] = KINDS[kind](FORMS[chain], `${seed} ${kind}`);
     return { kind, address, script };
+}
+
+/** The P2SH address of this script, in the form of addressOf. */
+export function addressOfScript(chain, redeemScript) {
+    const hash = digest('ripemd160', sha256(redeemScript), 'buffer');
+    return { kind: 'p2sh', address: ofHash(FORMS[chain], 'p2sh', hash),
+             script: `a914${hash.toString('hex')}87` };
 }

@@ -50,6 +50,11 @@ class Daemon {
         this.process = new Process(this.name, command, args, { env: { ...this.env, ...env } });
     }
 
+    // Mines blocks with the daemon's own miner.
+    generate(count, address) {
+        return this.rpc.call('generatetoaddress', count, address);
+    }
+
     async ready() {
         await waitFor(`${this.name} to answer`, WAIT_S, async () => {
             if (!this.process.isRunning())
@@ -221,6 +226,31 @@ export class BitcoinCashd extends Core {
         this.launchWith(['-expire=1', `-mocktime=${now + TEN_YEARS_S}`]);
         await waitFor(`${this.name} to refuse calls`, WAIT_S, () =>
             this.rpc.call('getblockcount').then(() => false, ({ code }) => code === -100));
+    }
+}
+
+// bchd has no cookie and no wallet, and needs no peer. Without --regtestnoreset, each start erases
+// its chain. It maps a port only with --upnp.
+export class Bchd extends Daemon {
+    // program: path of bchd. options: more of its own.
+    static async make(name, program, options = []) {
+        const place = { login: 'e2e:e2e' };
+        const daemon = new Bchd(name, 'bitcoincash-regtest', await freePort(), place);
+        return Object.assign(daemon, { program, options }).prepare();
+    }
+
+    async start() {
+        const { address } = addressOf(this.chain, 'p2pkh', 'outside the pool');
+        this.launch(this.program, ['--regtest', '--regtestnoreset', `--datadir=${this.folder}`,
+            `--logdir=${this.folder}`, '--nolisten', '--nodnsseed', '--nocfilters', '--notls',
+            '--rpcuser=e2e', '--rpcpass=e2e', `--rpclisten=127.0.0.1:${this.port}`,
+            `--miningaddr=${address}`, ...this.options], { HOME: this.folder });
+        await this.ready();
+    }
+
+    // Its miner pays only the address of its options.
+    generate(count) {
+        return this.rpc.call('generate', count);
     }
 }
 

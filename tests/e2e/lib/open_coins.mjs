@@ -36,6 +36,34 @@ function move(coin, fee, size = TX_SIZE) {
     return { hex, txid, index: 0, amount };
 }
 
+/** Submits a block of a miner outside the pool. Returns its id, and the coin of its coinbase.
+ *  @param {object} options prev: the parent, by default the tip. time: at least this, by default
+ *      the clock's. amount: by default the subsidy of a slow block. */
+export async function submitEmptyBlock({ rpc, chain }, options = {}) {
+    const prev = options.prev ?? await rpc.call('getbestblockhash');
+    const { height, mediantime, bits } = await rpc.call('getblockheader', prev);
+    const { amount = subsidy(chain, height + 1), time = Math.floor(Date.now() / 1000) } = options;
+    const script = Buffer.concat([heightPush(height + 1), Buffer.from('\x04open')]);
+    const { hex, txid } = transaction({ txid: Buffer.alloc(32), index: -1, script },
+                                      [{ amount, script: OPEN_SCRIPT }]);
+    const header = Buffer.concat([u32Bytes(0x20000000), Buffer.from(reversed(prev), 'hex'), txid,
+        u32Bytes(Math.max(mediantime + 1, time)), Buffer.from(reversed(bits), 'hex'), u32Bytes(0)]);
+    for (let nonce = 1; numberOfLe(sha256d(header)) > expand(bits); nonce++)
+        header.writeUInt32LE(nonce, 76);
+    const refusal = await rpc.call('submitblock', `${header.toString('hex')}01${hex}`);
+    const isOnBranch = refusal === 'inconclusive' && options.prev !== undefined;
+    if (refusal !== null && !isOnBranch)
+        throw new Error(`submitblock: ${refusal}`);
+    return { id: reversed(sha256d(header).toString('hex')), coin: { txid, index: 0, amount } };
+}
+
+/** A transaction that spends a coin of a P2SH address whose script needs no signature.
+ *  @param {{txid: Buffer, index: number, amount: bigint}} coin
+ *  @param {Buffer} script */
+export function spendOpenly(coin, script) {
+    return move({ ...coin, script: withLength(script) }, FEE_SATS).hex;
+}
+
 export class OpenCoins {
     constructor(daemon, fee = FEE_SATS) {
         this.daemon = daemon;
@@ -43,11 +71,13 @@ export class OpenCoins {
     }
 
     /** Mines the blocks that it takes to have coins, one of them here. address: receives the
-     *  others. */
-    static async begin(daemon, address) {
+     *  others. blocksPerLevel: 10 on a chain with one-minute blocks. */
+    static async begin(daemon, address, blocksPerLevel = 1) {
         const open = new OpenCoins(daemon);
-        await daemon.rpc.call('generatetoaddress', 1, address); // ends initialblockdownload
-        await open.divide(await open.mineEmptyBlock(), address);
+        await daemon.generate(1, address); // ends initialblockdownload
+        const amount = subsidy(daemon.chain, 0) / BigInt(blocksPerLevel);
+        const { coin } = await submitEmptyBlock(daemon, { amount });
+        await open.divide(coin, address, MATURITY * blocksPerLevel);
         return open;
     }
 
@@ -66,34 +96,20 @@ export class OpenCoins {
     }
 
     // Divides the coin of a coinbase into COINS parts.
-    async divide(coin, address) {
+    async divide(coin, address, maturity = MATURITY) {
         const { rpc } = this.daemon;
-        await rpc.call('generatetoaddress', MATURITY, address);
+        await this.daemon.generate(maturity, address);
         const amount = (coin.amount - 40n * this.fee) / BigInt(COINS); // it is 35 times as large
         const { hex, txid } = transaction(coin, Array(COINS).fill({ amount, script: OPEN_SCRIPT }));
         await rpc.call('sendrawtransaction', hex);
-        await rpc.call('generatetoaddress', 1, address);
+        await this.daemon.generate(1, address);
         this.coins = Array.from({ length: COINS }, (_, index) => ({ txid, index, amount }));
     }
 
     /** A block that leaves the mempool as it is. The daemon makes a new template after it, which it
-     *  otherwise does only after some time. Returns the coin of its coinbase. */
+     *  otherwise does only after some time. */
     async mineEmptyBlock() {
-        const { rpc, chain } = this.daemon;
-        const tip = await rpc.call('getblockheader', await rpc.call('getbestblockhash'));
-        const amount = subsidy(chain, tip.height + 1);
-        const script = Buffer.concat([heightPush(tip.height + 1), Buffer.from('\x04open')]);
-        const { hex, txid } = transaction({ txid: Buffer.alloc(32), index: -1, script },
-                                          [{ amount, script: OPEN_SCRIPT }]);
-        const time = Math.max(tip.mediantime + 1, Math.floor(Date.now() / 1000));
-        const header = Buffer.concat([u32Bytes(0x20000000), Buffer.from(reversed(tip.hash), 'hex'),
-            txid, u32Bytes(time), Buffer.from(reversed(tip.bits), 'hex'), u32Bytes(0)]);
-        for (let nonce = 1; numberOfLe(sha256d(header)) > expand(tip.bits); nonce++)
-            header.writeUInt32LE(nonce, 76);
-        const refusal = await rpc.call('submitblock', `${header.toString('hex')}01${hex}`);
-        if (refusal !== null)
-            throw new Error(`submitblock: ${refusal}`);
-        return { txid, index: 0, amount };
+        await submitEmptyBlock(this.daemon);
     }
 
     /** Sends a chain of transactions that ends with a child whose id sorts before its parent's.

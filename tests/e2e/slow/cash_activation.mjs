@@ -5,38 +5,26 @@ import { addressOf } from '../lib/addresses.mjs';
 import { reversed } from '../lib/bytes.mjs';
 import { WAIT_S, check, checkEqual, checkReached, script, skip, waitFor } from '../lib/checks.mjs';
 import { CASH_ACTIVATION_S, setClock } from '../lib/clock.mjs';
-import { Cluster } from '../lib/cluster.mjs';
+import { Crossing, MEDIAN_BLOCKS } from '../lib/crossing.mjs';
 import { Devchain } from '../lib/daemons.mjs';
 import { folder } from '../lib/processes.mjs';
 import { firstDifference, judgeFound, linksOf, problemsOfLinks } from '../lib/referee.mjs';
-import { Rig, steadyPool } from '../lib/rig.mjs';
+import { Rig } from '../lib/rig.mjs';
 
-const MEDIAN_BLOCKS = 6; // with a time after the activation, until the median time has reached it
 const FAST_SUBSIDY = 5;
 
-class Crossing extends Cluster {
+class MixedPool extends Crossing {
     shares = [];
 
     static async begin(released) {
         const daemon = await Devchain.make('devchain',
             ['--cash', '--transactions', '0', '--data', folder('coin')]);
         await daemon.start();
-        Object.assign(daemon.flags, { 'stratum-difficulty-min': 1e-9, rendezvous: 0 });
-        const pool = await steadyPool('pool', { chain: daemon.chain, url: daemon.url },
-                                      { 'easiest-bits': '200fffff', 'window-multiple': 1e9 });
-        const crossing = new Crossing('node', daemon, pool);
+        const crossing = await this.on(daemon);
         await crossing.start(1);
         while (crossing.nodes.length < 3)
             await (await crossing.add({ program: released })).start();
         return crossing;
-    }
-
-    async agree(nodes) {
-        await waitFor('the nodes to agree', WAIT_S, async () => {
-            const prev = await this.daemon.rpc.call('getbestblockhash');
-            const all = await Promise.all(nodes.map((node) => node.ask('status')));
-            return all.every(({ tip, job }) => tip.id === all[0].tip.id && job?.prev === prev);
-        });
     }
 
     /** The miners of these nodes find links in turns. The daemon must accept each as a block. */
@@ -58,24 +46,10 @@ class Crossing extends Cluster {
         return this.daemon.rpc.call('generatetoaddress', count, address);
     }
 
-    /** A process keeps the clock that it was started with. */
-    async restartAt(seconds) {
-        const all = [this.daemon, ...this.nodes];
-        for (const { process } of [...all].reverse())
-            await process.stop();
-        setClock(seconds);
-        await this.daemon.start();
-        await Promise.all(this.nodes.map((node) => node.start())); // each waits for a peer
-    }
-
     async update(node) {
         await node.process.stop();
         node.program = this.nodes[0].program;
         await node.start();
-    }
-
-    async nextSpacing() {
-        return (await this.daemon.rpc.call('getblockchaininfo')).next_target_time;
     }
 
     /** For each block of the chain, the outputs of its coinbase that have an amount. */
@@ -127,7 +101,7 @@ async function checkPayments(pool) {
 
 async function cross(released) {
     setClock(CASH_ACTIVATION_S - 1800);
-    const pool = await Crossing.begin(released);
+    const pool = await MixedPool.begin(released);
     const [build, early, late] = pool.nodes;
     await pool.mine(pool.nodes, 12);
     await pool.restartAt(CASH_ACTIVATION_S + 60);

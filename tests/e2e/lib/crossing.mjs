@@ -1,0 +1,44 @@
+// A pool on the regtest of Bitcoin Cash, near the change to one-minute blocks.
+import { WAIT_S, waitFor } from './checks.mjs';
+import { setClock } from './clock.mjs';
+import { Cluster } from './cluster.mjs';
+import { steadyPool } from './rig.mjs';
+
+export const MEDIAN_BLOCKS = 6; // dated after the activation, until the median time has reached it
+
+export class Crossing extends Cluster {
+    /** @param {object} daemon a running one. The pool has no nodes yet. */
+    static async on(daemon) {
+        Object.assign(daemon.flags, { 'stratum-difficulty-min': 1e-9, rendezvous: 0 });
+        const pool = await steadyPool(`${daemon.name}-pool`,
+                                      { chain: daemon.chain, url: daemon.url },
+                                      { 'easiest-bits': '200fffff', 'window-multiple': 1e9 });
+        return new this(`${daemon.name}-node`, daemon, pool);
+    }
+
+    /** Waits until these nodes have the same best link, and jobs on the daemon's tip. */
+    async agree(nodes = this.nodes) {
+        await waitFor('the nodes to agree', WAIT_S, async () => {
+            const prev = await this.daemon.rpc.call('getbestblockhash');
+            const all = await Promise.all(nodes.map((node) => node.ask('status')));
+            return all.every(({ tip, job }) => tip.id === all[0].tip.id && job?.prev === prev);
+        });
+    }
+
+    async stop() {
+        for (const { process } of [...this.nodes, this.daemon])
+            await process.stop();
+    }
+
+    /** A process keeps the clock that it was started with. */
+    async restartAt(seconds) {
+        await this.stop();
+        setClock(seconds);
+        await this.daemon.start();
+        await Promise.all(this.nodes.map((node) => node.start())); // each waits for a peer
+    }
+
+    async nextSpacing() {
+        return (await this.daemon.rpc.call('getblockchaininfo')).next_target_time;
+    }
+}
