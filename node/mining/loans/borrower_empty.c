@@ -25,13 +25,25 @@ static size_t count_followers(const struct header_node *header, const struct has
     return followers;
 }
 
-// Any peer can make an easy header that has no block, so it also needs more followers.
+// True if `a` has more work than `b` even without the easy headers at its end.
+static bool has_proven_lead(const struct pool *pool, const struct header_node *a,
+                            const struct header_node *b)
+{
+    while (a != nullptr && has_more_work(a, b) && chain_bits_are_easy(pool->chain, a->bits))
+        a = a->parent;
+    return a == nullptr || has_more_work(a, b);
+}
+
+// Any peer can make an easy header that has no block. Being first with it must gain nothing.
 static bool replaces(const struct pool *pool, const struct header_node *tip,
                      const struct header_node *followed, const struct hash256 *tips, size_t count)
 {
-    return has_more_work(tip, followed) &&
-           (!chain_bits_are_easy(pool->chain, tip->bits) ||
-            count_followers(tip, tips, count) > count_followers(followed, tips, count));
+    bool has_easy = chain_bits_are_easy(pool->chain, tip->bits) ||
+                    chain_bits_are_easy(pool->chain, followed->bits);
+    if (!has_easy || has_proven_lead(pool, tip, followed) || has_proven_lead(pool, followed, tip))
+        return has_more_work(tip, followed);
+    size_t votes = count_followers(tip, tips, count), held = count_followers(followed, tips, count);
+    return votes != held ? votes > held : has_more_work(followed, tip);
 }
 
 static const struct header_node *follow(struct empty_choice *choice, const struct sharechain *chain,

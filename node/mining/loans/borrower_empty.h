@@ -8,8 +8,8 @@
 //   2. the best header, for the first minute in which it leads the followed ones;
 //   3. the followed header with the most work; of equal ones the first.
 //
-// An easy header proves no work. Rule 2 leaves it out, and by rule 3 it replaces a header only if
-// more templates follow it.
+// An easy header proves no work, so rule 2 leaves it out. If two headers differ only by easy ones,
+// rule 3 takes the one that more templates follow, and on a tie the one with less work.
 //
 // A header whose time is two hours ago does not count: the node may be cut off from the chain.
 #ifndef SHOAL_NODE_MINING_LOANS_BORROWER_EMPTY_H
