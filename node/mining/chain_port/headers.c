@@ -2,9 +2,10 @@
 // nothing: the easy blocks of test networks, and forks of an old, easy part of a chain.
 //
 // A header is free if it has real work, or if it extends the best header. The coin's rules tie the
-// length of one cheap branch to its times, and the clock limits these. All others come from two
-// budgets. One is reserved for headers on which a share or a link with work near the pool's target
-// builds, so that junk cannot keep them out. Headers of the own daemon do not pass through here.
+// length of one cheap branch to its times, and the clock limits these. An easy header is also free
+// if real work soon builds on it. All others come from two budgets. One is reserved for headers on
+// which a share or a link with work near the pool's target builds, so that junk cannot keep them
+// out. Headers of the own daemon do not pass through here.
 //
 // With ASERT, one late header makes all its descendants cheap: 78 days give difficulty 1. On the
 // main network, neither is accepted from peers, and nothing is remembered of them.
@@ -23,6 +24,7 @@
 #define ABOVE_MINIMUM_BITS 16
 #define PLAIN_PERIOD       2016 // see header_chain_plain_bits
 #define NEAR_TARGET_BITS   2
+#define EASY_RUN_MAX       16 // easy headers that one with real work makes free
 // Headers that one share or link pays for: its prev and the nearest ancestors.
 #define PAID_HEADERS      8
 #define ASERT_AHEAD_MAX_S 10800 // an hour more than daemons allow, for wrong clocks
@@ -37,6 +39,8 @@ struct offered_header {
     struct header header;
     int64_t height;
     struct pace pace;
+    const uint8_t *bytes; // in its answer
+    size_t later_count;   // of the headers after it there
 };
 
 // The work of `blocks` blocks with these bits.
@@ -76,6 +80,29 @@ static bool claims_real_work(const struct chain_port *port, const struct offered
                                          best->height - best->height % PLAIN_PERIOD);
     return is_as_hard(claimed, BELOW_CURRENT_BITS, current) &&
            !is_as_hard(of_one(port->pool->chain->bits_limit), ABOVE_MINIMUM_BITS, claimed);
+}
+
+// The real chain has easy headers too. A stranger who holds the best header and empties the budgets
+// could otherwise stop a node without a daemon at the first of them. The later header is hashed
+// here, because it is checked only after the easy ones are stored.
+static bool is_easy_below_real_work(const struct chain_port *port,
+                                    const struct offered_header *offered)
+{
+    if (!chain_bits_are_easy(port->pool->chain, offered->header.bits))
+        return false;
+    struct offered_header later = *offered;
+    struct hash256 id = header_id(offered->bytes);
+    for (size_t i = 1; i <= offered->later_count && i <= EASY_RUN_MAX; i++) {
+        const uint8_t *bytes = offered->bytes + i * HEADER_SIZE;
+        later.header = header_decode(bytes);
+        later.height++;
+        if (!hash_equal(&later.header.prev, &id))
+            return false;
+        id = header_id(bytes); // all chains with easy blocks use sha256d
+        if (claims_real_work(port, &later))
+            return target_bits_are_met(&id, later.header.bits);
+    }
+    return false;
 }
 
 // A header that is dated too far ahead must not become the highest, even if a budget covers it: the
@@ -157,7 +184,7 @@ static bool is_within_limits(struct chain_port *port, const struct offered_heade
     if (is_beyond_asert_limits(port, offered, now) || is_too_early(port, offered, now))
         return false;
     if (hash_equal(&offered->header.prev, &header_chain_best(known)->id) ||
-        claims_real_work(port, offered))
+        claims_real_work(port, offered) || is_easy_below_real_work(port, offered))
         return true;
     return token_bucket_take(&budget->common, &common_limit, 1, now.mono) ||
            ((is_paid || is_paid_by_proof(port)) &&
@@ -166,13 +193,11 @@ static bool is_within_limits(struct chain_port *port, const struct offered_heade
 
 // VERDICT_VALID: the header may be added. Decides before its proof of work is checked, so an
 // invalid one is charged too.
-static enum verdict admit(struct chain_port *port, const uint8_t *bytes, int64_t height,
-                          bool is_paid, struct now now)
+static enum verdict admit(struct chain_port *port, struct offered_header offered, bool is_paid,
+                          struct now now)
 {
     struct header_chain *known = sharechain_headers(port->chain);
-    struct offered_header offered = {.height = height};
-    offered.header = header_decode(bytes);
-    struct hash256 id = header_id(bytes);
+    struct hash256 id = header_id(offered.bytes);
     // A known header passes: the daemon may have supplied one that is beyond the limits, and the
     // remaining headers of the answer must still be read. A child of the best header is always new,
     // which saves a search of the whole index.
@@ -204,7 +229,11 @@ enum verdict port_add_headers(void *context, uint32_t, const uint8_t *headers, s
         if (parent_height < 0)
             return header_chain_verdict(known, &header.prev);
         const struct header_budget budget = port->header_budget;
-        verdict = admit(port, bytes, parent_height + 1, i >= first_paid, now);
+        const struct offered_header offered = {.header = header,
+                                               .height = parent_height + 1,
+                                               .bytes = bytes,
+                                               .later_count = count - i - 1};
+        verdict = admit(port, offered, i >= first_paid, now);
         if (verdict == VERDICT_VALID)
             verdict = sharechain_add_hashed_header(port->chain, bytes, pow);
         if (verdict == VERDICT_LATER) {

@@ -109,6 +109,36 @@ UNIT_TEST(cheap_forks_come_from_a_budget)
     scene_close(&scene);
 }
 
+// A stranger holds the best header and empties the budget. The real chain goes on with easy blocks.
+UNIT_TEST(header_with_real_work_frees_its_last_sixteen_ancestors)
+{
+    struct scene scene;
+    uint8_t headers[18][HEADER_SIZE], wrong[2][HEADER_SIZE];
+    scene_open(&scene, REAL_BITS);
+    const struct header_node *real = best_of(&scene.peer);
+    for (size_t i = 0; i < 20; i++)
+        extend(&scene);
+    flood(&scene);
+    for (size_t i = 0; i < 18; i++) {
+        real = mine(&scene, real, i < 17 ? CHEAP_S : 600);
+        memcpy(headers[i], real->bytes, HEADER_SIZE);
+    }
+    assert_int_equal(give(&scene, headers[0], 18), VERDICT_IGNORED);
+    assert_int_equal(sharechain_add_header(scene.node.chain, headers[0]), VERDICT_VALID);
+    size_t count = port_node_entries(&scene.node, STORE_HEADERS);
+    assert_int_equal(give(&scene, headers[1], 16), VERDICT_IGNORED);
+    memcpy(wrong[0], headers[1], HEADER_SIZE); // which is not the parent of the last one
+    memcpy(wrong[1], headers[17], HEADER_SIZE);
+    assert_int_equal(give(&scene, wrong[0], 2), VERDICT_IGNORED);
+    headers[17][HEADER_SIZE - 1] ^= 0x80; // it now only claims its work
+    assert_int_equal(give(&scene, headers[1], 17), VERDICT_IGNORED);
+    assert_int_equal(port_node_entries(&scene.node, STORE_HEADERS), count);
+    headers[17][HEADER_SIZE - 1] ^= 0x80;
+    assert_int_equal(give(&scene, headers[1], 17), VERDICT_VALID);
+    assert_true(hash_equal(&best_of(&scene.node)->id, &real->id));
+    scene_close(&scene);
+}
+
 UNIT_TEST(header_over_the_budget_is_not_checked)
 {
     struct scene scene;
@@ -222,8 +252,6 @@ UNIT_TEST(asert_header_far_easier_than_the_anchor_comes_only_from_the_daemon)
     scene_close(&scene);
 }
 
-// The late header has the anchor's bits. Each share on it would be a block, and blocks are kept and
-// recorded whatever they cost.
 UNIT_TEST(asert_chain_with_easy_blocks_is_followed_down_to_the_lowest_difficulty)
 {
     struct scene scene;
@@ -257,6 +285,8 @@ UNIT_TEST(easy_fast_header_is_at_most_twelve_minutes_ahead)
     scene_close(&scene);
 }
 
+// The late header has the anchor's bits. Each share on it would be a block, and blocks are kept and
+// recorded whatever they cost.
 UNIT_TEST(asert_header_whose_children_are_cheap_is_ignored)
 {
     struct scene scene;
