@@ -216,6 +216,12 @@ WORLD_TEST(strangers_agree_on_every_payment_after_random_steps)
         size_t home = draws[0] % 2;
         if (draws[1] % 8 == 0)
             assert_true(shoal_upgrade(two.cluster.nodes[home]));
+        if (draws[1] % 8 == 2) {
+            shoal_stop(two.cluster.nodes[home]);
+            cluster_revive(&two.cluster, home);
+            world_until(world, mainnet_reports(two.cluster.nodes[home], "choice.jobs", "pool"),
+                        10 * MINUTE);
+        }
         for (int i = 0; draws[1] % 8 == 1 && i < 30; i++)
             mainnet_daemon_mine(net.daemon);
         relay(&two, 0);
@@ -301,7 +307,12 @@ WORLD_TEST(estimates_of_income_ignore_an_easy_job)
 }
 
 // A peer of both nodes whose full node exchanges no blocks with theirs.
-static struct mainnet_daemon *add_stranger(const struct mainnet *net)
+struct stranger {
+    struct shoal *node;
+    struct mainnet_daemon *daemon;
+};
+
+static struct stranger add_stranger(const struct mainnet *net)
 {
     struct mainnet_daemon *daemon = mainnet_daemon_copy(net->daemon, "apart");
     struct shoal *node = shoal_new(net->world, "stranger", &net->pool);
@@ -311,14 +322,14 @@ static struct mainnet_daemon *add_stranger(const struct mainnet *net)
     shoal_seed(node, net->node);
     shoal_start(node);
     world_until(net->world, node_peers(node) == 2, 5 * MINUTE);
-    return daemon;
+    return (struct stranger){node, daemon};
 }
 
 WORLD_TEST(easy_blocks_of_a_stranger_move_no_miner_off_the_chain)
 {
     struct mainnet net = begin_fast(world, PEER_WITH_HEADERS);
     struct rig *own = add_rig(net.node, 0), *empty = add_rig(net.peer, 1);
-    struct mainnet_daemon *apart = add_stranger(&net);
+    struct mainnet_daemon *apart = add_stranger(&net).daemon;
     world_advance(world, MINUTE);
     for (size_t block = 0; block < 3; block++) {
         mainnet_mine(&net);
@@ -336,11 +347,37 @@ WORLD_TEST(easy_blocks_of_a_stranger_move_no_miner_off_the_chain)
     mainnet_find_pool_block(&net, empty);
 }
 
+// The stranger's link is the best one, but no share on the real tip may build on it.
+WORLD_TEST(link_on_a_withheld_easy_block_costs_other_miners_no_credit)
+{
+    struct mainnet net = begin_fast(world, PEER_WITH_DAEMON);
+    const struct stranger stranger = add_stranger(&net);
+    struct rig *own = add_rig(net.node, 0), *other = add_rig(stranger.node, 1);
+    rig_submit(own, SHARE_LINK);
+    stranger.daemon->ahead_s = FAST_MARK_S + 1;
+    mainnet_daemon_mine(stranger.daemon);
+    world_advance(world, 10 * SECOND);
+    const char *ids[2];
+    for (size_t i = 0; i < 2; i++) {
+        ids[i] = rig_submit(i == 0 ? other : own, SHARE_LINK);
+        world_advance(world, 10 * SECOND);
+    }
+    assert_true(hash_equal(&rig_job(own)->prev, &tip_of(net.daemon)->id));
+    mainnet_mine(&net);
+    for (int i = 0; i < 2; i++) {
+        world_advance(world, 10 * SECOND);
+        rig_submit(own, SHARE_LINK);
+    }
+    world_advance(world, 10 * SECOND);
+    for (size_t i = 0; i < 2; i++)
+        assert_true(node_credits(net.peer, ids[i]));
+}
+
 // Its own full node gets no block for over an hour, while that of a peer gets 40 with this spacing.
 static bool looks_behind(struct world *world, int64_t spacing_s)
 {
     struct mainnet net = begin_fast(world, PEER_WITH_DAEMON);
-    struct mainnet_daemon *apart = add_stranger(&net);
+    struct mainnet_daemon *apart = add_stranger(&net).daemon;
     shoal_configure(net.node, "borrow-templates = 0");
     shoal_reload(net.node);
     world_advance(world, (FAST_MARK_S + 1) * SECOND);
