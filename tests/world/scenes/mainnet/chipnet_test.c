@@ -347,6 +347,48 @@ WORLD_TEST(easy_blocks_of_a_stranger_move_no_miner_off_the_chain)
     mainnet_find_pool_block(&net, empty);
 }
 
+// The branch leaves the anchor with a jump to the day of the change. Its difficulty is then 1, and
+// its fast blocks begin earlier, so that it can be far higher than the real chain.
+WORLD_TEST(newcomer_leaves_a_long_cheap_branch_for_the_real_chain)
+{
+    struct mainnet net = mainnet_prepare_chipnet(world, CHIPNET_FAST_TIME + 3 * 3600);
+    mainnet_found_club(&net);
+    shoal_configure(net.node, "lend-templates = 1");
+    struct mainnet_daemon *apart = mainnet_daemon_copy(net.daemon, "apart");
+    struct mainnet_chain cheap;
+    mainnet_chain_init(&cheap, mainnet_chipnet(), world_env(world));
+    cheap.has_upgrade = true;
+    for (int64_t time = CHIPNET_FAST_TIME; time < world_start(world); time += 2)
+        mainnet_chain_mine(&cheap, time);
+    mainnet_chain_follow(&apart->state.chain, &cheap);
+    mainnet_chain_clear(&cheap);
+    mainnet_daemon_mine(apart);
+    assert_true(tip_of(apart)->height > tip_of(net.daemon)->height + 1000);
+
+    struct shoal *stranger = shoal_new(world, "stranger", &net.pool);
+    shoal_configure(stranger, "rendezvous = 0\nlend-templates = 1\ndaemon = http://%s",
+                    host_ip(apart->host));
+    shoal_give_peer_identity(stranger, 1);
+    shoal_start(stranger);
+    struct shoal *node = net.peer = shoal_new(world, "newcomer", &net.pool);
+    shoal_configure(node, "rendezvous = 0\ndaemon =\nborrow-templates = 1");
+    shoal_give_peer_identity(node, 0);
+    shoal_seed(node, stranger);
+    shoal_start(node);
+    world_until(
+        world, integer_at(shoal_ask(node, "chain"), "headers") == (int64_t)apart->state.chain.count,
+        5 * MINUTE);
+    shoal_seed(net.node, node);
+    mainnet_start(&net);
+    world_advance(world, 2 * MINUTE);
+    mainnet_mine(&net);
+    struct rig *rig = add_rig(node, 0);
+    world_until(world, hash_equal(&rig_job(rig)->prev, &tip_of(net.daemon)->id), MINUTE);
+    mainnet_find_pool_block(&net, rig);
+    world_advance(world, 10 * SECOND);
+    assert_true(number_at(shoal_ask(node, "status"), "network_difficulty") > 10000);
+}
+
 // The stranger's link is the best one, but no share on the real tip may build on it.
 WORLD_TEST(link_on_a_withheld_easy_block_costs_other_miners_no_credit)
 {
