@@ -92,7 +92,11 @@ class Pace:
 
     def node_settings(self) -> dict[str, str]:
         settings = {"stratum-difficulty": str(self.link_difficulty)}
-        # An easier share would be a block without credit, or with payees get too much of it.
-        if self.has_easy_blocks:
+        if self.payees:
+            # Far above a link, so that jobs may be harder than links. Far below the miner's pace
+            # and an ASIC's floor, because a node tests a silent device with easier jobs.
+            least = max(64 / self.hashes_per_difficulty, min(self.link_difficulty / 64, 256))
+            settings["stratum-difficulty-min"] = f"{least:.2g}"
+        elif self.has_easy_blocks:  # an easier share would be a block without credit
             settings["stratum-difficulty-min"] = str(self.link_difficulty)
         return settings

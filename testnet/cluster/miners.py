@@ -33,8 +33,9 @@ def password_of(cluster: Cluster, owner: Owner) -> str:
     return f"doge={AUXILIARY[owner.name]}" if cluster.coin.is_merged else "x"
 
 
-def command_of(owner: Owner, nodes: list[Node], hashrate: float, options: str = "") -> Command:
+def command_of(owner: Owner, nodes: list[Node], hashrate: float, is_fixed: bool) -> Command:
     cluster = nodes[0].cluster
+    options = f",d={cluster.pace.link_difficulty:.12f}" if is_fixed else ""
     flags = [word for node in nodes for word in ("--url", f"{owner.scheme}://{node.stratum}")]
     flags += ["--user", f"{cluster.coin.addresses[owner.name]}.{owner.name}@{owner.team}"]
     flags += ["--password", password_of(cluster, owner) + options]
@@ -65,10 +66,11 @@ def start(cluster: Cluster) -> None:
     nodes, processes = nodes_of(cluster), processes_of(cluster)
     stop(processes)
     owners = [OWNERS[i % len(OWNERS)] for i in range(len(processes))]
+    is_fixed = cluster.state.payees > 0  # all shares weigh the same, so they must cost the same
     for i, (owner, process) in enumerate(zip(owners, processes)):
         first = i % len(nodes)  # it fails over to the others
         hashrate = cluster.state.hashrate * owner.part / owners.count(owner)
-        process.start(command_of(owner, nodes[first:] + nodes[:first], hashrate))
+        process.start(command_of(owner, nodes[first:] + nodes[:first], hashrate, is_fixed))
 
 
 def mine_one(node: Node, owner: Owner, unit: str) -> None:
@@ -81,7 +83,7 @@ def mine_one(node: Node, owner: Owner, unit: str) -> None:
             raise NotYet(f"the miner has not found one; see {process.log}")
 
     hashrate = ON_DEMAND_SPEED * cluster.state.hashrate
-    command = command_of(owner, [node], hashrate, f",d={cluster.pace.link_difficulty:.12f}")
+    command = command_of(owner, [node], hashrate, is_fixed=True)
     try:
         process.start([*command, f"--{unit}s", "1", "--seconds", str(cluster.timeout_s + 1)])
         cluster.wait_for(f"a {unit}", check_found)
