@@ -7,6 +7,7 @@
 #include "node/notify/messages/draft.h"
 #include "node/base/memory.h"
 #include "node/coin/address.h"
+#include "node/coin/test_networks.h"
 
 static int compare_facts(const void *a, const void *b)
 {
@@ -26,6 +27,15 @@ static void fill_in_times(const struct draft *draft)
         if (message->kind->level == NOTIFY_GOOD && fact->until.ms > message->until.ms)
             message->until = fact->until;
     }
+}
+
+// The history follows the node into a real pool, and the overview shows only titles.
+static void name_test_coins(struct notify_message *message)
+{
+    size_t size = strlen(message->title);
+    if (strcmp(message->coin, TEST_COINS_UNIT) == 0 &&
+        strstr(message->title, TEST_COINS_UNIT) == nullptr)
+        snprintf(message->title + size, sizeof(message->title) - size, " (%s)", TEST_COINS_UNIT);
 }
 
 static void fill_in(const struct draft *draft, const struct script *payout)
@@ -55,6 +65,7 @@ static void fill_in(const struct draft *draft, const struct script *payout)
         message->height = draft->facts[draft->count - 1]->height;
     }
     kind->write(draft);
+    name_test_coins(message);
 }
 
 bool compose_message(const struct notify_event *event, const struct pool *pool,

@@ -1,5 +1,6 @@
 // The texts of notifications, for everybody and for one address, and their history.
 #include "node/notify/messages/compose.h"
+#include "node/coin/test_networks.h"
 #include "node/notify/messages/backlog.h"
 #include "node/notify/messages/digest.h"
 #include "node/notify/messages/history.h"
@@ -91,6 +92,25 @@ UNIT_TEST(count_of_blocks_names_their_coin)
     for (size_t i = 0; i < 2; i++) {
         assert_true(make(kinds[i], facts, 2, nullptr, &message));
         assert_non_null(strstr(message.title, "DOGE"));
+    }
+}
+
+UNIT_TEST(every_title_about_test_coins_names_them_once)
+{
+    static const char *const kinds[] = {"block",       "unconfirmed_block",   "lost_block",
+                                        "payment",     "unconfirmed_payment", "restored_payments",
+                                        "lost_payment"};
+    struct notify_message message;
+    struct notify_fact facts[] = {worker_fact("rig1", 1), worker_fact("rig2", 1)};
+    for (size_t i = 0; i < 2; i++)
+        snprintf(facts[i].coin, sizeof(facts[i].coin), TEST_COINS_UNIT);
+    for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+        for (size_t count = 1; count <= 2; count++) {
+            assert_true(make(kinds[i], facts, count, nullptr, &message));
+            const char *unit = strstr(message.title, TEST_COINS_UNIT);
+            assert_non_null(unit);
+            assert_null(strstr(unit + 1, TEST_COINS_UNIT));
+        }
     }
 }
 
