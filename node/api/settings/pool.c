@@ -7,6 +7,7 @@
 #include "node/base/memory.h"
 #include "node/coin/address_typed.h"
 #include "node/coin/chain_names.h"
+#include "node/coin/test_networks.h"
 #include "node/config/values/proxy_url.h"
 #include "node/config/typed.h"
 #include "node/io/pool/earlier.h"
@@ -212,6 +213,11 @@ static bool leave_pool(struct settings_change *change, struct pool_wish *wish)
     for (size_t i = 0;
          (key = pool_earlier_key(i, wish->pool.chain != change->left.chain)) != nullptr; i++)
         config_copy_key(&change->setup, &wish->earlier, key);
+    // A trial usually begins without a full node, which turns borrowing on. Whoever then claims to
+    // have one has not chosen to borrow for real coins, and must be told if the node finds none.
+    if (chain_real_network(change->left.chain) != nullptr &&
+        json_text_equals(settings_value(change, "place"), "url"))
+        config_copy_key(&change->setup, &wish->earlier, "borrow-templates");
     config_setup_remove(&change->setup, "leave-pool"); // from follow_store
     change->needs_restart = true;
     return set_pool(change, wish) && stay_private(change, wish) && set_daemons(change, wish);

@@ -154,6 +154,7 @@ async function changePool(watched) {
     const real = { address: REAL.address, url: '127.0.0.1:8332', user: 'ana', password: 'secret' };
     const mistakes = [['no address', { address: '' }, 'address'],
                       ['the test address', { address: TEST.address }, 'address'],
+                      ['no full node', { url: '', user: '', password: '' }, 'url'],
                       ['the test full node', { url: '127.0.0.1:48332' }, 'url']];
     for (const [what, wrong, field] of mistakes) {
         const result = await submitCard(watched, 'pool', { ...real, ...wrong }, 'Save');
@@ -165,6 +166,9 @@ async function changePool(watched) {
     await watched.page.locator('#session [name="name"]').waitFor();
     await signIn(watched, 'admin', ADMIN_PASSWORD);
     await checkReached('the notice ends', WAIT_S, () => watched.page.isHidden('#worthless'));
+    const { out } = await command('config');
+    check('the real pool does not inherit the borrowing of the trial',
+          /borrow-templates = "?auto/.test(out), out);
 }
 
 async function judgeRecords(watched) {
