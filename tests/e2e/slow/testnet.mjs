@@ -155,6 +155,10 @@ async function tryDirectories() {
 }
 
 async function tryFilesOfTheUser() {
+    await output(`mkdir tmp/shared; cd tmp/shared
+                  for name in http cluster; do echo 'open("ran", "w")' >$name.py; done
+                  shoal-testnet --help`);
+    check('no file of the current folder is run', !existsSync(join(HOME, 'tmp/shared/ran')));
     const usual = 'tmp/shoal-testnet-$(id -u)';
     await output(`mkdir tmp/own; echo mine >tmp/own/state.json; ln -s own ${usual}`);
     await refuses('--detach', MISUSED, '--data');
