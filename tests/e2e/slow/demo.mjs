@@ -83,7 +83,7 @@ class Demo {
         await this.command('resume');
     }
 
-    async stop(coins = 1) {
+    async stop(rows = 3) {
         const { pid } = this.process.child;
         const pids = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g);
         pids.push(...(await this.nodes()).map((node) => node.pid));
@@ -93,10 +93,10 @@ class Demo {
         checkEqual('it ends well', (await this.process.ended).code, 0);
         check('and leaves no process behind', !pids.some(isAlive));
         const log = this.process.log();
-        const totals = rowsOf(log.match(/^ {2}(ana|ben|cho) .*\n/gm).join(''));
+        const totals = rowsOf(log.match(/^ {2}(ana|ben|cho|\d+ staged) .*\n/gm).join(''));
         checkEqual('due and paid agree for each miner and coin',
                    totals.filter(([, due, paid]) => due === paid && Number(paid) > 0).length,
-                   3 * coins);
+                   rows);
         checkEqual('the lines fit 80 columns',
                    log.split('\n').filter((line) => line.length > 80 && !line.includes(this.data))
                        .join('\n'), '');
@@ -171,7 +171,7 @@ async function tryTwoCoins() {
     await demo.says('--verbose shows links', /^[\d:]+ +link/m);
     await demo.checkWarmUp();
     await demo.checkFirstBlock('aux block');
-    await demo.stop(2);
+    await demo.stop(6);
 }
 
 async function tryCash(name, clock, delay, coins) {
@@ -189,7 +189,7 @@ async function tryPayees(name, clock) {
     setClock(clock);
     const demo = new Demo(`demo-${name}`, ['--cash']);
     await demo.says(`${name}: the 60 payees share a row`, /^ +60 staged +100\.0 % of the work/m);
-    await demo.stop();
+    await demo.stop(1);
 }
 
 async function tryStrangers() {

@@ -297,6 +297,8 @@ async function tryDevice() {
     await waitFor('a job', WAIT_S, () => bitaxe.job !== null);
     check('a Bitaxe gets a share in 2 to 10 seconds',
           bitaxe.difficulty >= 512 && bitaxe.difficulty <= 2800, String(bitaxe.difficulty));
+    const { miners } = await ask('shoal 1 miners');
+    check('the screening may lower that to its floor', miners[0].difficulty_min < 512);
     bitaxe.connection.close();
     const s19 = new StratumMiner(portOf(url),
         { host: HOME_IP, user: daemon.addresses.ana, agent: 'Antminer S19/Fri Apr 12 2024' });
