@@ -57,11 +57,13 @@ static bool is_own(const struct channel *channel, const struct job *job)
     return job->work->feed == channel->session->engine->own;
 }
 
+// A size that is sure for the device is not long: its shares would end the test of a longer one.
 static bool is_long(const struct channel *channel, const struct job *job)
 {
     size_t size = job_coinbase_size(job);
     return size > channel->screening.proven && !channel->is_standard && !job->commitment.is_solo &&
-           (size > COINBASE_SURE || channel->is_device_overridden);
+           (size > COINBASE_SURE ||
+            (channel->is_device_overridden && size > device_coinbase_max(channel)));
 }
 
 static bool is_of_turn(const struct channel *channel, const struct sent_job *sent)

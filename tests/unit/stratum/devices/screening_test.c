@@ -416,6 +416,26 @@ UNIT_TEST(trusted_device_passes_the_table_and_stays_watched)
     farm_free(farm);
 }
 
+// On a testnet, each share of a control is a block, and after six of these the pool's job is short.
+UNIT_TEST(short_jobs_do_not_acquit_a_trusted_device)
+{
+    static const char *const trusted[] = {"presumed"};
+    struct farm *farm = farm_new(1, 48);
+    struct farm_model model = faulty(FARM_STOPS);
+    model.agent = "Antminer S19/1";
+    farm->stratum->config.devices_trusted = trusted;
+    farm->stratum->config.devices_trusted_count = 1;
+    farm_add(farm, model);
+    for (unsigned payouts = 2; payouts <= 6; payouts++) {
+        farm_run(farm, MINUTE);
+        farm_set_payouts(farm, payouts);
+        farm_run(farm, 10 * SECOND);
+        farm_set_payouts(farm, 48);
+    }
+    assert_int_equal(farm->report.symptom, STRATUM_SYMPTOM_SILENT);
+    farm_free(farm);
+}
+
 UNIT_TEST(node_without_solo_jobs_blames_only_invalid_shares)
 {
     struct farm *farm = farm_new(1, 48);
