@@ -118,6 +118,9 @@ static const struct column alert_columns[] = {
            "\"loss\" while the owner loses money; \"info\" is only a notice.",
            .words = VIEW_SEVERITIES),
     COLUMN("title", view_alert, title, TEXT, "The cause, in one line."),
+    COLUMN("effect", view_alert, effect, TEXT,
+           "What happens to the miners; null for a notice, or if the title says it.",
+           .null = IF_ZERO),
     COLUMN("text", view_alert, text, TEXT, "The cause and its effects, in sentences."),
     COLUMN("advice", view_alert, advice, TEXT, "What to do about it."),
     COLUMN("is_about_seeds", view_alert, is_about_seeds, BOOL, "True if the seeds are the cause."),
@@ -144,6 +147,7 @@ static void visit_receiver_alert(void *context, const struct view_problem *probl
                                                         .level = "warning",
                                                         .action = row->action,
                                                         .title = row->title,
+                                                        .effect = "Mining is not affected",
                                                         .text = problem->text,
                                                         .advice = problem->advice});
 }

@@ -107,6 +107,7 @@ enum swarm_cause {
     SWARM_CAUSE_NONE_FOUND,
     SWARM_CAUSE_CLOSED_PORT,
     SWARM_CAUSE_APART,
+    SWARM_CAUSE_BANS,
 };
 
 // A problem with the network. The texts are valid as long as the swarm.

@@ -3,6 +3,7 @@
 #include "node/coin/chain_names.h"
 #include "node/io/pool/coins.h"
 #include "node/view/work/borrowing.h"
+#include "node/view/work/choice.h"
 #include "node/view/work/daemons.h"
 #include "node/view/problems/search.h"
 #include "node/view/node/proxy.h"
@@ -17,6 +18,7 @@ struct alert {
     struct view_problem problem; // the cause; its texts are no longer valid
     enum severity severity;
     bool has_failed_daemon;
+    bool lacks_loan; // the node has no templates to mine alone with
     struct buffer title, text, advice;
 };
 
@@ -141,8 +143,21 @@ static struct alert *find_cause(struct alerts *alerts, const struct view_problem
                                                      : find(alerts, SUBJECT_PEERS, COIN_OWN);
 }
 
+// A full node or a fall-back pool helps even while the cause lasts, so that advice comes first.
+static void add_loan_advice(struct alert *cause, const struct view_problem *lack)
+{
+    struct buffer advice = buffer_init(SIZE_MAX);
+    write_format(&advice, "%s\n%s", lack->advice, problem_finish(&cause->advice));
+    buffer_clear(&cause->advice);
+    cause->advice = advice;
+    cause->lacks_loan = true;
+}
+
 static void add_effect(struct alert *cause, const struct view_problem *effect)
 {
+    if (effect->kind == PROBLEM_NO_LENDER && !cause->lacks_loan &&
+        view_problem_row(cause->problem.kind)->subject == SUBJECT_PEERS)
+        add_loan_advice(cause, effect);
     if (effect->is_loss)
         cause->severity = SEVERITY_LOSS;
     cause->has_failed_daemon |=
@@ -223,7 +238,8 @@ static void find_failed_spare(struct alerts *alerts, enum coin coin)
 static const struct problem_action *loan_action(const struct view *view, enum coin coin)
 {
     static const struct problem_action choose = {"Choose a lender", "#/settings/lender"};
-    static const struct problem_action check = {"Check your lender", "#/peers"};
+    static const struct problem_action check = {"Check your lender",
+                                                "#/manual/messages?at=no-work-for-miners"};
     const struct borrow_status *status = &view->mining->coins[coin].borrowing;
     bool has_had_work =
         firsts_has(&view->mining->firsts, coin == COIN_AUX ? FIRST_AUX_TEMPLATE : FIRST_TEMPLATE);
@@ -234,23 +250,59 @@ static const struct problem_action *loan_action(const struct view *view, enum co
                                                                                          : nullptr;
 }
 
-static const struct problem_action *action_of(const struct view *view,
-                                              const struct view_problem *cause)
+// Returns nullptr if the row's link fits.
+static const struct problem_action *network_action(const struct view *view,
+                                                   const struct alert *alert)
 {
+    static const struct problem_action end_ban = {"Show the bans", "#/peers"};
+    static const struct problem_action progress = {"Show the progress", "#/peers"};
     static const struct problem_action change_seeds = {"Change the seeds", "#/settings/seeds"};
+    static const struct problem_action add_daemon = {"Add a full node", "#/settings/daemon"};
+    struct swarm_problem network = swarm_problem(view->mining->swarm);
+    if (network.cause == SWARM_CAUSE_BANS)
+        return &end_ban;
+    if (swarm_has_peers(view->mining->swarm))
+        return &progress;
+    // A seed that has answered before is more likely off than wrong.
+    if (alert->problem.is_about_seeds && network.first_advice == nullptr)
+        return &change_seeds;
+    return alert->lacks_loan ? &add_daemon : nullptr;
+}
+
+static const struct problem_action *action_of(const struct view *view, const struct alert *alert)
+{
+    const struct view_problem *cause = &alert->problem;
     static const struct problem_action add_pool = {"Add a fall-back pool", "#/settings/fall-back"};
     const struct problem_kind_row *row = view_problem_row(cause->kind);
     struct view_upstream upstream;
-    // A seed that has answered before is more likely off than wrong.
-    if (cause->is_about_seeds && swarm_problem(view->mining->swarm).first_advice == nullptr)
-        return &change_seeds;
     if (cause->kind == PROBLEM_PAUSED && !view_upstream(view, &upstream))
         return &add_pool;
     bool lacks_loan = cause->kind == PROBLEM_NO_LENDER || cause->kind == PROBLEM_LENDER_LOST;
-    const struct problem_action *of_loan = lacks_loan ? loan_action(view, cause->coin) : nullptr;
-    if (of_loan != nullptr)
-        return of_loan;
+    const struct problem_action *special = lacks_loan ? loan_action(view, cause->coin)
+                                           : cause->kind == PROBLEM_NETWORK
+                                               ? network_action(view, alert)
+                                               : nullptr;
+    if (special != nullptr)
+        return special;
     return cause->coin == COIN_AUX && row->aux_action != nullptr ? row->aux_action : row->action;
+}
+
+// Empty if the title itself speaks of the miners, or of one miner or block.
+static struct error effect_of(const struct view *view, const struct alert *alert)
+{
+    const struct view_problem *cause = &alert->problem;
+    const struct problem_kind_row *row = view_problem_row(cause->kind);
+    const struct work_plan *plan = &view->mining->work.plan;
+    struct error effect = {};
+    if (alert->severity == SEVERITY_INFO || row->subject == SUBJECT_EFFECT ||
+        row->subject == SUBJECT_FALL_BACK ||
+        (row->cost == COST_DIRECT && cause->kind != PROBLEM_OLD_TIPS))
+        return effect;
+    if (cause->coin == COIN_OWN || plan->coins[COIN_AUX].is_mined ||
+        plan->supply[STRATUM_BOTH_COINS] != SUPPLY_OWN)
+        return view_choice(view).effect;
+    error_set(&effect, "Miners earn no %s", chain_title(pool_coins_chain(view->pool, COIN_AUX)));
+    return effect;
 }
 
 static void visit_and_clear(const struct view *view, struct alert *alert, view_alert_visit *visit,
@@ -259,6 +311,7 @@ static void visit_and_clear(const struct view *view, struct alert *alert, view_a
     static const char *const severities[SEVERITIES_COUNT] = {"loss", "warning", "info"};
     const struct view_problem *cause = &alert->problem;
     char host[VIEW_HOST_SIZE];
+    struct error effect = effect_of(view, alert);
     bool is_loss = alert->severity == SEVERITY_LOSS;
     // A stranger can cause errors that /healthz omits, so those count only as losses.
     bool is_error = cause->is_error && view_problem_row(cause->kind)->health != HEALTH_OMITS &&
@@ -270,7 +323,8 @@ static void visit_and_clear(const struct view *view, struct alert *alert, view_a
                                         .is_loss = is_loss,
                                         .level = is_loss || is_error ? "error" : "warning",
                                         .has_failed_daemon = alert->has_failed_daemon,
-                                        .action = action_of(view, cause),
+                                        .action = action_of(view, alert),
+                                        .effect = error_is_set(&effect) ? effect.text : nullptr,
                                         .title = problem_finish(&alert->title),
                                         .text = problem_finish(&alert->text),
                                         .advice = problem_finish(&alert->advice)});

@@ -14,6 +14,8 @@ struct view_alert {
     const char *severity; // "loss" only while the owner loses money
     const char *level;    // of a banner: "error" for a loss, or if its cause affects miners now
     const char *title, *text, *advice;
+    const char
+        *effect; // on the miners, in a few words; nullptr for a notice, or if the title has it
     const struct problem_action *action; // may be nullptr
     bool is_loss, is_about_seeds, is_pause_cause;
     bool has_failed_daemon; // a failed daemon is its cause or one of its effects

@@ -129,7 +129,7 @@ struct problem_kind_row {
     enum problem_subject subject;
     enum finding (*find)(struct problem_search *search); // asked for each coin that has a code
     enum problem_cost cost;
-    const struct problem_action *action;     // nullptr: the manual's list of messages
+    const struct problem_action *action;     // nullptr: the owner can only wait
     const char *aux_code;                    // nullptr: the same for both coins
     const struct problem_action *aux_action; // nullptr: the same for both coins
     enum problem_health health;

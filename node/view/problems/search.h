@@ -19,17 +19,22 @@
 #define CHECK_AUX_DAEMON    ACTION("Check the full node", "#/settings/aux-daemon")
 #define ADD_DAEMON          ACTION("Add a full node", "#/settings/daemon")
 #define ADD_AUX_DAEMON      ACTION("Add its full node", "#/settings/aux-daemon")
-#define READ_CHOICE         ACTION("Read what to do", "#/manual/choice-of-work")
-#define READ_EFFICIENCY     ACTION("Read what to do", "#/manual/choice-of-work?at=the-alert")
-#define READ_CREDIT         ACTION("Read what to do", "#/manual/large-miners")
-#define READ_AUTHORITY      ACTION("Read what to do", "#/manual/authority-key")
-#define CHANGE_PROXY        ACTION("Change the proxy", "#/settings/proxy")
-#define SHOW_PEERS          ACTION("Show the peers", "#/peers")
-#define OPEN_BACKUP         ACTION("Open Backup", "#/settings/backup")
-#define CHECK_POOLS         ACTION("Check the fall-back pools", "#/settings/fall-back")
-#define OPEN_CONTROL        ACTION("Open Node control", "#/settings/deeds")
-#define SHOW_BLOCKS         ACTION("Show the blocks", "#/blocks")
-#define SHOW_WORKERS        ACTION("Show the workers", "#/miners")
+#define READ(href)          ACTION("Read what to do", href)
+#define READ_FORK           READ("#/manual/choice-of-work?at=a-fork-or-blocks-that-look-old")
+#define READ_UPGRADE READ("#/manual/choice-of-work?at=a-full-node-that-disagrees-about-the-upgrade")
+#define READ_EFFICIENCY READ("#/manual/choice-of-work?at=the-alert")
+#define READ_CREDIT     READ("#/manual/large-miners")
+#define READ_AUTHORITY  READ("#/manual/authority-key")
+#define READ_ALONE      READ("#/manual/joining?at=while-you-are-alone")
+#define READ_CLOCK                                                                                 \
+    READ("#/manual/"                                                                               \
+         "messages?at=this-machines-clock-is--new-blocks-are-about--old-when-they-arrive")
+#define CHANGE_PROXY ACTION("Change the proxy", "#/settings/proxy")
+#define OPEN_BACKUP  ACTION("Open Backup", "#/settings/backup")
+#define CHECK_POOLS  ACTION("Check the fall-back pools", "#/settings/fall-back")
+#define OPEN_CONTROL ACTION("Open Node control", "#/settings/deeds")
+#define SHOW_BLOCKS  ACTION("Show the blocks", "#/blocks")
+#define SHOW_WORKERS ACTION("Show the workers", "#/miners")
 
 struct problem_search {
     const struct view *view;

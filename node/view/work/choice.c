@@ -51,9 +51,9 @@ struct view_choice view_choice(const struct view *view)
         .is_behind = work->facts.coins[COIN_OWN].daemon == DAEMON_OFFER_BEHIND,
         .is_aux_behind = work->facts.coins[COIN_AUX].daemon == DAEMON_OFFER_BEHIND};
     bool is_about_aux = plan->reason == REASON_NO_AUX || plan->reason == REASON_AUX_BEHIND;
-    error_set(&choice.reason, "%s %s: %s.", is_about_aux ? "Miners of both coins" : "Miners",
-              effect_of(view, plan->supply[is_about_aux ? STRATUM_BOTH_COINS : STRATUM_ONE_COIN]),
-              plan->text);
+    error_set(&choice.effect, "%s %s", is_about_aux ? "Miners of both coins" : "Miners",
+              effect_of(view, plan->supply[is_about_aux ? STRATUM_BOTH_COINS : STRATUM_ONE_COIN]));
+    error_set(&choice.reason, "%s: %s.", choice.effect.text, plan->text);
     return choice;
 }
 

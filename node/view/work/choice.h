@@ -13,7 +13,8 @@ struct view_choice {
     const char *code;
     bool has_aux;
     bool is_behind, is_aux_behind; // that coin's daemon is behind, whether in use or not
-    struct error reason;           // one sentence: where miners work, and why
+    struct error effect;           // where miners work, without a full stop
+    struct error reason;           // one sentence: that, and why
 };
 struct view_choice view_choice(const struct view *view);
 // True if the own jobs with this coin are only a reserve, and a fall-back pool serves all miners.

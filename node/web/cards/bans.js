@@ -10,7 +10,7 @@ const HOUR_S = 3600;
  * "192.0.2.1:9333" or "[2001:db8::1]:9333": without port and brackets.
  * @param {string} endpoint
  */
-function hostOf(endpoint) {
+export function hostOf(endpoint) {
     return endpoint.replace(/:\d+$/, '').replace(/^\[|\]$/g, '');
 }
 
@@ -53,11 +53,13 @@ export function fillBans({ card, place }, bans, { now, mayAct }) {
 /**
  * @param {'peers' | 'miners'} kind
  * @param {() => void} onDone
+ * @param {(host: string) => string} [warn] - Says what the ban does to the miners.
  * @returns {Record<string, Deed>} The actions of the buttons, for followActions.
  */
-export function banDeeds(kind, onDone) {
+export function banDeeds(kind, onDone, warn = () => 'Its miners get no work here meanwhile.') {
     return {
-        ban: { question: (address) => `Ban ${address} for an hour?`, path: () => `${kind}/ban`,
+        ban: { question: (address) => `Ban ${address} for an hour? ${warn(address)}`.trim(),
+               path: () => `${kind}/ban`,
                body: (address) => ({ address, seconds: HOUR_S, reason: 'by an operator' }),
                done: 'Banned.', onDone },
         unban: { question: (address) => `End the ban of ${address}?`, path: () => `${kind}/unban`,

@@ -1,6 +1,6 @@
 // The peer network: connected peers, bans, the invitation, peer discovery and the state of
 // share-chain sync.
-import { banActions, banDeeds, fillBans, makeBans } from '../cards/bans.js';
+import { banActions, banDeeds, fillBans, hostOf, makeBans } from '../cards/bans.js';
 import { followActions, makeOutcome } from '../widgets/forms.js';
 import { makeInvitation } from '../cards/invitation.js';
 import { fillFacts, fillFigures, makeCard, makeFacts, makeFigures, makeFold, showProblem }
@@ -72,8 +72,15 @@ function rendezvousRow(rendezvous) {
                  `${counted(rendezvous.knocks_answered, 'knock')} answered` };
 }
 
-/** @param {Api['Dht']} dht @param {boolean} isSignedIn @returns {Fact[]} */
-function dhtRows(dht, isSignedIn) {
+/** @param {Peer[]} connected @param {string} host - To be banned. */
+function banWarning(connected, host) {
+    return connected.some(({ address }) => !address || hostOf(address) !== host) ? '' :
+        'This node then has no peer. Your miners may have to mine solo or at a fall-back pool, and ' +
+        'without a full node or such a pool they get no work.';
+}
+
+/** @param {Api['Dht']} dht @param {boolean} isSignedIn @param {boolean} hasPeers @returns {Fact[]} */
+function dhtRows(dht, isSignedIn, hasPeers) {
     const { own, requests } = dht;
     const id = isSignedIn && own.node_id ? [{ label: 'Node id', words: own.node_id,
         note: 'for another node’s trusted lenders' }] : [];
@@ -83,7 +90,8 @@ function dhtRows(dht, isSignedIn) {
                 { label: 'Other nodes', words: 'found through seeds and peers',
                   note: `${counted(dht.seeds, 'seed')}, ${counted(dht.book, 'node')} known` }];
     /** @type {[Tone, string]} */
-    const reach = own.is_on_internet ? ['ok', 'reachable from the internet'] :
+    const reach = own.is_reachable && !hasPeers ? ['idle', 'was reached, but has no peer now'] :
+        own.is_on_internet ? ['ok', 'reachable from the internet'] :
         own.is_reachable ? ['ok', 'reachable by its peers'] :
         own.ipv4 || own.ipv6 || own.router_state === 'unconfirmed' ?
             ['idle', 'no other node has reached it yet'] :
@@ -148,12 +156,15 @@ export const peers = {
         const place = makeTablePlace(list.body, 'Nodes connected to this one', peerColumns);
         const outcome = makeOutcome();
         list.card.append(outcome);
-        followActions(root, outcome, context.csrf,
-                      banDeeds('peers', () => context.renew('peers')));
+        /** @type {Peer[]} */
+        let connected = [];
+        followActions(root, outcome, context.csrf, banDeeds('peers', () => context.renew('peers'),
+                                                            (host) => banWarning(connected, host)));
         return (documents) => {
             const now = context.now();
             const mayAct = hasRole(context.role(), 'operator');
             const { peers: document_ } = documents;
+            connected = document_?.peers ?? [];
             showProblem(list, context.problem('peers'));
             showProblem(dht, context.problem('dht'));
             showProblem(chain, context.problem('chain'));
@@ -166,7 +177,8 @@ export const peers = {
                     empty: 'No other node is connected.' });
             }
             if (documents.dht !== null)
-                fillFacts(facts.dht, dhtRows(documents.dht, context.role() !== 'public'));
+                fillFacts(facts.dht, dhtRows(documents.dht, context.role() !== 'public',
+                                             connected.length > 0));
             if (documents.chain !== null)
                 fillFacts(facts.chain, chainRows(documents.chain, documents.status));
         };

@@ -42,7 +42,7 @@ static enum finding find_disagreement(struct problem_search *search)
 
 PROBLEM_ROW(daemon_disagrees, "Update shoal and your full node",
             "The node no longer uses a full node with other rules", SUBJECT_SOURCE,
-            .find = find_disagreement, .cost = COST_WORK, .action = READ_CHOICE,
+            .find = find_disagreement, .cost = COST_WORK, .action = READ_UPGRADE,
             .is_failed_daemon = true, .health = HEALTH_FAILS);
 
 // Returns true if fast blocks are due, but no peer lends a template. A node without a daemon has no
@@ -82,7 +82,7 @@ static enum finding find_coin_upgrade(struct problem_search *search)
 
 PROBLEM_ROW(coin_upgrade, "The coin's upgrade may differ",
             "The warning about the coin's upgrade has ended", SUBJECT_OWN,
-            .find = find_coin_upgrade, .action = READ_CHOICE);
+            .find = find_coin_upgrade, .action = READ_UPGRADE);
 
 // Neither a daemon nor a few peers reveal rules that have changed but kept their date. This is a
 // kind of its own, because an open PROBLEM_COIN_UPGRADE would not be notified again for real
@@ -105,5 +105,5 @@ static enum finding find_update_reminder(struct problem_search *search)
 
 PROBLEM_ROW(update_reminder, "Check for a newer shoal", "The reminder to update has ended",
             SUBJECT_OWN, .find = find_update_reminder,
-            .action = ACTION("Read what to do", "#/manual/coins?at=what-to-update"),
-            .health = HEALTH_OMITS, .is_notice = true);
+            .action = READ("#/manual/coins?at=what-to-update"), .health = HEALTH_OMITS,
+            .is_notice = true);

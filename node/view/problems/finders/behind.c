@@ -79,7 +79,8 @@ static enum finding find_daemon_behind(struct problem_search *search)
 }
 
 PROBLEM_ROW(daemon_behind, "Your full node gets no blocks", "No full node is behind any more",
-            SUBJECT_SOURCE, .find = find_daemon_behind, .cost = COST_WORK, .action = READ_CHOICE,
+            SUBJECT_SOURCE, .find = find_daemon_behind, .cost = COST_WORK,
+            .action = READ("#/manual/choice-of-work?at=a-full-node-that-is-behind"),
             .aux_code = "aux_daemon_behind", .is_failed_daemon = true, .health = HEALTH_FAILS);
 
 // Only the owner can tell which side has the coin's true rules, so this is a warning.
@@ -103,5 +104,5 @@ static enum finding find_daemon_fork(struct problem_search *search)
 
 PROBLEM_ROW(daemon_fork, "Your full node is on a fork",
             "The full node no longer refuses the chain of the pool", SUBJECT_OWN,
-            .find = find_daemon_fork, .action = READ_CHOICE, .is_failed_daemon = true,
+            .find = find_daemon_fork, .action = READ_FORK, .is_failed_daemon = true,
             .health = HEALTH_FAILS_IF_STILL);

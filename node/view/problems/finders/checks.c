@@ -43,7 +43,8 @@ static enum finding find_refused_work(struct problem_search *search)
 PROBLEM_ROW(work_refused, "Your full node refuses the work",
             "The full node accepts the blocks of this node again", SUBJECT_SOURCE,
             .find = find_refused_work, .cost = COST_WORK, .aux_code = "aux_work_refused",
-            .list = LIST_OF_BLOCKS, .is_failed_daemon = true);
+            .list = LIST_OF_BLOCKS, .is_failed_daemon = true,
+            .action = READ("#/manual/messages?at=refused-blocks"));
 
 // If a daemon refuses the node's own test block, which has no user, the work stops. This finder
 // reports the exception: another daemon has taken over.

@@ -221,7 +221,7 @@ static enum finding find_report(struct problem_search *search)
 PROBLEM_ROW(daemon_version, "A full node is too old", "The full nodes are recent enough",
             SUBJECT_OWN, .find = find_report, .action = CHECK_DAEMON);
 PROBLEM_ROW(daemon_warning, "A full node reports a warning", "The full nodes report no warning",
-            SUBJECT_OWN, .find = find_report);
+            SUBJECT_OWN, .find = find_report, .action = CHECK_DAEMON);
 
 static enum finding find_large_templates(struct problem_search *search)
 {
@@ -233,4 +233,5 @@ static enum finding find_large_templates(struct problem_search *search)
 }
 
 PROBLEM_ROW(template_size, "Block templates are too large", "Block templates fit again",
-            SUBJECT_OWN, .find = find_large_templates);
+            SUBJECT_OWN, .find = find_large_templates,
+            .action = READ("#/manual/full-nodes?at=settings-of-the-full-node"));

@@ -77,7 +77,8 @@ static enum finding find_lost_lender(struct problem_search *search)
 }
 
 PROBLEM_ROW(lender_lost, "Your lender sends no work",
-            "The node no longer waits for a trusted lender", SUBJECT_OWN, .find = find_lost_lender);
+            "The node no longer waits for a trusted lender", SUBJECT_OWN, .find = find_lost_lender,
+            .action = READ("#/manual/messages?at=no-work-for-miners"));
 
 static bool withholds_templates(const struct view *view, enum coin coin)
 {

@@ -56,7 +56,8 @@ static enum finding find_refused(struct problem_search *search)
 }
 
 PROBLEM_ROW(miners_refused, "A limit keeps miners out", "The node has room for your miners again",
-            SUBJECT_OWN, .find = find_refused, .cost = COST_DIRECT);
+            SUBJECT_OWN, .find = find_refused, .cost = COST_DIRECT,
+            .action = READ("#/manual/large-sites"));
 
 static enum finding find_full_book(struct problem_search *search)
 {
@@ -70,7 +71,7 @@ static enum finding find_full_book(struct problem_search *search)
 }
 
 PROBLEM_ROW(workers, "Too many workers to list", "The node can list all workers again", SUBJECT_OWN,
-            .find = find_full_book);
+            .find = find_full_book, .action = SHOW_WORKERS);
 
 // A miner that is away may return with the same login.
 static enum finding find_no_aux_address(struct problem_search *search)

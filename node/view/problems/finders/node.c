@@ -46,8 +46,9 @@ static enum finding find_disk(struct problem_search *search)
     return problem_add(search, (struct view_problem){.is_error = true});
 }
 
-PROBLEM_ROW(disk, "The disk cannot save data", "The disk works again", SUBJECT_DISK,
-            .find = find_disk);
+PROBLEM_ROW(
+    disk, "The disk cannot save data", "The disk works again", SUBJECT_DISK, .find = find_disk,
+    .action = READ("#/manual/messages?at=the-disk-of--is-full-the-disk-of--does-not-respond"));
 
 static enum finding find_repair(struct problem_search *search)
 {
@@ -83,7 +84,8 @@ static enum finding find_crashes(struct problem_search *search)
 }
 
 PROBLEM_ROW(crashes, "The node keeps crashing", "A day has passed without a crash", SUBJECT_OWN,
-            .find = find_crashes, .health = HEALTH_OMITS);
+            .find = find_crashes, .health = HEALTH_OMITS,
+            .action = READ("#/manual/messages?at=previous-run-ended-unexpectedly"));
 
 // A clock that is wrong enough to stop the work is the likely cause of failing daemons. A smaller
 // clock error is reported after the problem of the daemons.
@@ -106,7 +108,7 @@ static enum finding find_clock(struct problem_search *search)
 }
 
 PROBLEM_ROW(clock, "The clock is wrong", "The clock is right again", SUBJECT_CLOCK,
-            .find = find_clock);
+            .find = find_clock, .action = READ_CLOCK);
 
 // One peer cannot prove which clock is wrong. In a public pool it is a stranger, and is ignored.
 static enum finding find_clocks_differ(struct problem_search *search)
@@ -124,7 +126,7 @@ static enum finding find_clocks_differ(struct problem_search *search)
 }
 
 PROBLEM_ROW(clocks_differ, "The members' clocks differ", "The members' clocks agree again",
-            SUBJECT_OWN, .find = find_clocks_differ, .health = HEALTH_OMITS);
+            SUBJECT_OWN, .find = find_clocks_differ, .health = HEALTH_OMITS, .action = READ_CLOCK);
 
 static struct view_certificate certificate_of(const struct problem_search *search)
 {

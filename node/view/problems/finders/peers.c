@@ -57,15 +57,16 @@ static enum finding find_network(struct problem_search *search)
         problem_begin_sentence(&search->text, network.text);
     if (seeds != nullptr)
         write_format(&search->text, ": %s", seeds);
-    write_format(&search->advice, "%s%s%s%s", progress, swarm_first_advice(&network),
-                 network.advice, search->clock.hint);
+    write_format(&search->advice, "%s%s", progress, swarm_first_advice(&network));
+    // A borrower cannot mine alone.
+    if (network.may_start_alone && view_expects_daemon(search->view, COIN_OWN))
+        write_format(&search->advice, "%s ", swarm_last_resort(&network) + 1);
+    write_format(&search->advice, "%s%s", network.advice, search->clock.hint);
     // Tor accepts connections also while it has no network.
     const char *unreached = view_proxy(search->view).unreached;
     if (unreached != nullptr && parts.network != nullptr && stats.outbound == 0)
         write_format(&search->advice,
                      " The proxy answers, but reaches no node (%s): check its log.", unreached);
-    if (view_expects_daemon(search->view, COIN_OWN)) // A borrower cannot mine alone.
-        write_text(&search->advice, swarm_last_resort(&network));
     if (network.mines_apart)
         tell_work_apart(search);
     return problem_add(search,
@@ -74,7 +75,7 @@ static enum finding find_network(struct problem_search *search)
 }
 
 PROBLEM_ROW(network, "No other node is connected", "The wait for other nodes is over",
-            SUBJECT_PEERS, .find = find_network, .action = SHOW_PEERS);
+            SUBJECT_PEERS, .find = find_network, .action = READ_ALONE);
 
 // A node without a peer or a sync cannot tell whether shares would arrive.
 static enum finding find_apart(struct problem_search *search)
@@ -89,8 +90,11 @@ static enum finding find_apart(struct problem_search *search)
     return problem_add(search, (struct view_problem){});
 }
 
-PROBLEM_ROW(apart, "No peer has your share-chain", "A peer has your share-chain again",
-            SUBJECT_PEERS, .find = find_apart, .action = SHOW_PEERS, .health = HEALTH_OMITS);
+PROBLEM_ROW(
+    apart, "No peer has your share-chain", "A peer has your share-chain again", SUBJECT_PEERS,
+    .find = find_apart,
+    .action = READ("#/manual/messages?at=peers-connect-but-none-has-the-share-chain-of-this-node"),
+    .health = HEALTH_OMITS);
 
 static enum finding find_long_doubt(struct problem_search *search)
 {
@@ -108,7 +112,9 @@ static enum finding find_long_doubt(struct problem_search *search)
 }
 
 PROBLEM_ROW(cut_off, "No peer on the internet for hours", "The wait for other nodes is over",
-            SUBJECT_PEERS, .find = find_long_doubt, .action = SHOW_PEERS, .health = HEALTH_OMITS);
+            SUBJECT_PEERS, .find = find_long_doubt,
+            .action = READ("#/manual/choice-of-work?at=a-lost-internet-connection"),
+            .health = HEALTH_OMITS);
 
 static enum finding find_rule_change(struct problem_search *search)
 {
@@ -122,4 +128,5 @@ static enum finding find_rule_change(struct problem_search *search)
 }
 
 PROBLEM_ROW(rule_change, "Update this node", "This node has the same rules as its peers",
-            SUBJECT_OWN, .find = find_rule_change);
+            SUBJECT_OWN, .find = find_rule_change,
+            .action = READ("#/manual/joining?at=changes-of-rules"));

@@ -45,7 +45,8 @@ static enum finding find_old_tips(struct problem_search *search)
 }
 
 PROBLEM_ROW(old_tips, "New blocks look old", "New blocks have a current time again", SUBJECT_OWN,
-            .find = find_old_tips, .cost = COST_DIRECT, .health = HEALTH_OMITS);
+            .find = find_old_tips, .cost = COST_DIRECT, .health = HEALTH_OMITS,
+            .action = READ_CLOCK);
 
 // The daemon's `blocksonly` setting shortens the first sync, and does no harm until the daemon
 // makes templates.
@@ -74,4 +75,5 @@ static enum finding find_blocks_only(struct problem_search *search)
 
 PROBLEM_ROW(blocks_only, "Your blocks earn no fees", "The full node receives transactions again",
             SUBJECT_OWN, .find = find_blocks_only, .aux_code = "aux_blocks_only",
-            .health = HEALTH_OMITS);
+            .health = HEALTH_OMITS,
+            .action = READ("#/manual/full-nodes?at=settings-of-the-full-node"));

@@ -19,7 +19,7 @@ static enum finding find_solo(struct problem_search *search)
 }
 
 PROBLEM_ROW(solo, "Mining solo", "Solo mining has ended", SUBJECT_EFFECT, .find = find_solo,
-            .action = SHOW_PEERS);
+            .action = READ_ALONE);
 
 // A fall-back pool that is only configured proves nothing.
 static bool is_pool_untried(const struct problem_search *search)

@@ -4,6 +4,7 @@
 #include "tests/world/scenes/loans/loans.h"
 
 #define ONE_PROTOCOL "no message depends on it"
+#define LENDER_HELP  "#/manual/messages?at=no-work-for-miners"
 #define SECRET       "5ec2e75ec2e75ec2e75ec2e75ec2e75ec2e75ec2e75ec2e75ec2e75ec2e75ec2"
 
 struct club {
@@ -38,9 +39,9 @@ WORLD_TEST_V1(button_leads_to_the_lender_that_has_stopped, ONE_PROTOCOL)
 {
     const struct club club = begin(scene_prepare_merged(world));
     coin_daemon_stop(club.scene.aux_daemon);
-    world_until(world, offers(&club, "aux_no_lender", "#/peers"), 20 * MINUTE);
+    world_until(world, offers(&club, "aux_no_lender", LENDER_HELP), 20 * MINUTE);
     coin_daemon_stop(club.scene.daemon);
-    world_until(world, offers(&club, "no_lender", "#/peers"), 5 * MINUTE);
+    world_until(world, offers(&club, "no_lender", LENDER_HELP), 5 * MINUTE);
 }
 
 WORLD_TEST_V1(button_leads_to_what_the_borrower_lacks, ONE_PROTOCOL)
@@ -50,7 +51,7 @@ WORLD_TEST_V1(button_leads_to_what_the_borrower_lacks, ONE_PROTOCOL)
     club.node = loans_add_borrower(&club.scene, "member", club.scene.node);
     loans_start(&club.scene, club.node, "ben.rig");
     loans_set_lending(club.scene.node, false);
-    world_until(world, offers(&club, "no_lender", "#/peers"), 5 * MINUTE);
+    world_until(world, offers(&club, "no_lender", LENDER_HELP), 5 * MINUTE);
     loans_set_lending(club.scene.node, true);
     shoal_configure(club.node, "lender =");
     shoal_reload(club.node);

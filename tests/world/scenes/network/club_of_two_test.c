@@ -125,6 +125,21 @@ static struct json_value find_alert(struct json_value status, const char *code)
     return alert;
 }
 
+// The seed is right, so the link does not lead to it.
+static void check_alone(struct json_value alert, struct state state, enum job job)
+{
+    static const char *const effects[] = {
+        [JOB_NONE] = "no work", [JOB_FALL_BACK] = "fall-back", [JOB_SOLO] = "solo"};
+    bool is_borrower = state.full_node == FULL_NODE_NONE;
+    assert_contains(text_at(alert, "effect"), effects[job]);
+    assert_string_equal(text_at(alert, "action.href"),
+                        is_borrower ? "#/settings/daemon"
+                                    : "#/manual/joining?at=while-you-are-alone");
+    assert_int_equal(strstr(text_at(alert, "advice"), "(set daemon)") != nullptr, is_borrower);
+    assert_int_equal(strstr(text_at(alert, "advice"), "(upstream-url)") != nullptr,
+                     is_borrower && !state.has_fall_back);
+}
+
 static void check_codes(struct json_value status, struct state state, enum job job)
 {
     bool lacks_lender = state.full_node == FULL_NODE_NONE && state.friend == FRIEND_LACKS_FULL_NODE;
@@ -132,8 +147,8 @@ static void check_codes(struct json_value status, struct state state, enum job j
     assert_int_equal(json_exists(find_alert(status, "daemon")),
                      state.full_node == FULL_NODE_IS_OFF);
     assert_int_equal(json_exists(find_alert(status, "no_lender")), lacks_lender);
-    if (state.friend == FRIEND_IS_OFF) // The seed is right.
-        assert_string_equal(text_at(find_alert(status, "network"), "action.href"), "#/peers");
+    if (state.friend == FRIEND_IS_OFF)
+        check_alone(find_alert(status, "network"), state, job);
     if (lacks_lender) // The friend's full node is the likely cause.
         assert_int_equal(
             strncmp(text_at(find_alert(status, "no_lender"), "advice"), "To borrow", 9), 0);
