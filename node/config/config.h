@@ -27,6 +27,7 @@
 #define UPSTREAM_OPTIONS     "{options}"
 #define UPSTREAM_ALLOW_ALL   "all"        // in upstream_allow
 #define UPSTREAM_ALLOW_ONLY  "only"       // likewise
+#define CONFIG_DEFAULT_FILE  "shoal.conf" // in the data directory, unless `config` names another
 #define CONFIG_SETUP_FILE    "setup.conf" // in the data directory: answers of the first start
 
 // The source of a value; later ones override earlier ones.
@@ -83,11 +84,12 @@ struct config {
     char pool[CONFIG_TEXT_SIZE];        // the pool file
     char leave_pool[65];         // the id of a pool that `pool` may replace, or its beginning
     char data[CONFIG_TEXT_SIZE]; // the data directory
-    char node_name[CONFIG_NODE_NAME_SIZE]; // "" if not set
-    bool is_one_of_several;                // the setting `site`; see config_is_site
-    struct config_list seed;               // "host:port/key"
-    bool is_first_node;                    // first node of its pool (--first-node)
-    char secret[65];                       // 64 hex digits, or ""
+    char node_name[CONFIG_NODE_NAME_SIZE];   // "" if not set
+    bool is_one_of_several;                  // the setting `site`; see config_is_site
+    struct config_list seed;                 // "host:port/key"
+    bool is_first_node;                      // first node of its pool (--first-node)
+    char secret[65];                         // 64 hex digits, or ""
+    char replaced_secrets[CONFIG_TEXT_SIZE]; // see replaced.h
     bool setup; // serve a page for the first start while pool or daemon are missing
     char setup_code[65];
     char proxy[CONFIG_TEXT_SIZE]; // proxy_url.h; "" for none. It switches off keys: proxy.c

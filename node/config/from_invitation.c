@@ -1,9 +1,11 @@
 // If the key `pool` is an invitation, copies its seeds, secret and rendezvous flag to their own
-// keys. The node, its reloads and its backups then see ordinary settings.
+// keys. The node, its reloads and its backups then see ordinary settings. A secret that the node
+// has replaced is left out.
 #include <string.h>
 #include <strings.h>
 #include "node/config/check.h"
 #include "node/config/reader.h"
+#include "node/config/replaced.h"
 #include "node/config/setup.h"
 #include "node/config/values/invitation_text.h"
 
@@ -32,6 +34,11 @@ static bool set_secret(struct config_reader *reader, const struct invitation *in
         [CONFIG_LAYER_FLAG] = "the flags",
     };
     struct config *config = reader->config;
+    if (config_has_replaced(config, invitation->secret))
+        return config->secret[0] != '\0' ||
+               config_reader_fail(reader,
+                                  "pool: this node has replaced the secret of that "
+                                  "invitation, and has no other; use the newest invitation");
     // Like any other setting, a new invitation overrides what a browser or a backup has saved.
     if (*source_of(config, "secret") == CONFIG_LAYER_SETUP &&
         *source_of(config, "pool") > CONFIG_LAYER_SETUP)

@@ -6,6 +6,7 @@
 #include "node/api/accounts/owner_history.h"
 #include "node/api/backup/folder.h"
 #include "node/api/settings/settings.h"
+#include "node/config/replaced.h"
 #include "node/config/table.h"
 #include "node/config/values/invitation_text.h"
 
@@ -49,7 +50,8 @@ static void remove_invited(struct config *setup, const char *pool)
         for (size_t i = 0; i < invitation.seeds_count; i++)
             remove_seed(setup, invitation.seeds[i]);
         if (invitation.secret[0] != '\0') {
-            config_setup_remove(setup, "secret");
+            if (!config_has_replaced(setup, invitation.secret))
+                config_setup_remove(setup, "secret");
             config_setup_remove(setup, "pool"); // without its secret, it would be another network
         }
         if (invitation.has_rendezvous && setup->rendezvous == CONFIG_ON)

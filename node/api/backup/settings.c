@@ -145,6 +145,8 @@ static void keep_secret(struct config *setup, const struct config *own,
     const struct config *source = plan->has_other_pool ? earlier : own;
     if (backup_plan_node_counts(plan) && source->secret[0] != '\0')
         take_key(setup, source, "secret");
+    if (backup_plan_node_counts(plan) && own->replaced_secrets[0] != '\0')
+        take_key(setup, own, "replaced-secrets");
     memory_free_secret(earlier, sizeof(*earlier));
 }
 

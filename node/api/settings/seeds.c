@@ -7,6 +7,7 @@
 #include "node/api/settings/card.h"
 #include "node/base/encoding/hex.h"
 #include "node/config/check.h"
+#include "node/config/replaced.h"
 #include "node/config/table.h"
 #include "node/config/values/proxy_url.h"
 #include "node/config/typed.h"
@@ -93,6 +94,50 @@ void settings_seeds_add_invited(struct config_list *seeds, const struct invitati
         config_add_seed(seeds, invitation->seeds[i]);
 }
 
+static bool stays_in_pool(const struct settings_change *change)
+{
+    return !change->is_first_start &&
+           (change->left.chain == nullptr || hash_equal(&change->left.id, &change->pool.id));
+}
+
+// With the edits so far.
+static bool is_private(const struct settings_change *change)
+{
+    bool is_edited = change->has_other_secret ||
+                     (!stays_in_pool(change) && !settings_is_overridden(change, "secret"));
+    return (is_edited ? &change->setup : &change->before)->secret[0] != '\0';
+}
+
+static bool has_private_invitation(const struct config *config)
+{
+    char secret[sizeof(config->secret)];
+    config_invited_secret(config, secret);
+    bool is_private = secret[0] != '\0';
+    explicit_bzero(secret, sizeof(secret));
+    return is_private;
+}
+
+// Within a pool, another secret replaces the present one, which is then remembered.
+static bool set_secret(struct settings_change *change, const char *member, const char *secret)
+{
+    char replaced[CONFIG_TEXT_SIZE];
+    struct error ignored;
+    const struct config *before = &change->before;
+    if (!stays_in_pool(change))
+        return settings_set(change, member, "secret", secret);
+    if (strcasecmp(secret, before->secret) == 0 && !change->has_other_secret)
+        return true;
+    if (secret[0] == '\0' && has_private_invitation(before))
+        return settings_refuse(change, 409, member,
+                               "The invitation in the setting pool makes this pool private. Put "
+                               "one without a secret there.");
+    change->has_other_secret = true;
+    config_write_replaced(before, change->running.secret, replaced);
+    return settings_set(change, member, "secret", secret) &&
+           (replaced[0] == '\0' ||
+            config_setup_set(&change->setup, "replaced-secrets", replaced, &ignored));
+}
+
 static bool fail_fixed_secret(struct settings_change *change, const char *member)
 {
     struct error lock;
@@ -115,7 +160,7 @@ bool settings_seeds_follow(struct settings_change *change, const char *member,
         return false;
     if (is_fixed && secret[0] != '\0' && strcasecmp(secret, change->before.secret) != 0)
         return fail_fixed_secret(change, member);
-    if (!is_fixed && !settings_set(change, member, "secret", secret))
+    if (!is_fixed && !set_secret(change, member, secret))
         return false;
     // A built-in pool searches by default, and a changed key would restart the node for nothing.
     bool searches = change->setup.rendezvous == CONFIG_AUTO && pool_is_built_in(&change->pool);
@@ -127,7 +172,8 @@ bool settings_seeds_follow(struct settings_change *change, const char *member,
 bool settings_seeds_check_private(struct settings_change *change, const char *member,
                                   const struct invitation *invitation)
 {
-    return invitation->secret[0] != '\0' || change->setup.secret[0] == '\0' ||
+    return invitation->secret[0] != '\0' || !is_private(change) ||
+           settings_is_overridden(change, "secret") ||
            settings_fail(change, member,
                          "This node's pool is private, but the invitation has no secret. Ask for a "
                          "newer one. If the pool is open now, paste it into the \"Finding other "
@@ -150,7 +196,7 @@ bool settings_seeds_create_secret(struct settings_change *change, const char *me
     char text[2 * CONFIG_SECRET_SIZE + 1];
     randombytes_buf(secret, sizeof(secret));
     hex_encode(secret, sizeof(secret), text);
-    change->has_created_secret = settings_set(change, member, "secret", text);
+    change->has_created_secret = set_secret(change, member, text);
     explicit_bzero(secret, sizeof(secret));
     explicit_bzero(text, sizeof(text));
     return change->has_created_secret;
@@ -168,11 +214,6 @@ static bool replace_secret(struct settings_change *change)
         return settings_fail(change, "new_secret",
                              "Behind its proxy, this node cannot invite the others. Ask another "
                              "member to replace the secret.");
-    if (before->is_invited[row])
-        return settings_refuse(change, 409, "new_secret",
-                               "The invitation in the setting pool fixes this node's secret. Put "
-                               "the path of the pool file there, and try again without a restart. "
-                               "\"shoal backup DIR\" saves that file as DIR/pool.");
     if (settings_is_locked(before, nullptr, "secret", &lock))
         return settings_refuse(
             change, 409, "new_secret", "%s %s", lock.text,
@@ -180,7 +221,7 @@ static bool replace_secret(struct settings_change *change)
                 ? "If you remove it, try again without a restart, which could let former members "
                   "in."
                 : "\"shoal pool secret\" prints a new secret; restart the node with it.");
-    if (!change->has_created_secret && strcasecmp(change->setup.secret, before->secret) != 0)
+    if (!change->has_created_secret && change->has_other_secret)
         return settings_fail(change, "new_secret",
                              "Another field changes the secret, too. Use only one of them.");
     return settings_seeds_create_secret(change, "new_secret");
@@ -191,14 +232,13 @@ static bool edit_secret(struct settings_change *change)
     char text[SETTINGS_TEXT_SIZE];
     uint8_t secret[CONFIG_SECRET_SIZE];
     enum config_choice choice = settings_member_switch(change, "private");
-    bool is_private = settings_holder(change, "secret")->secret[0] != '\0';
     settings_member_plain(change, "secret", text);
-    if (text[0] == '\0' && (choice == CONFIG_AUTO || (choice == CONFIG_ON) == is_private))
+    if (text[0] == '\0' && (choice == CONFIG_AUTO || (choice == CONFIG_ON) == is_private(change)))
         return true;
     if (text[0] == '\0' && choice == CONFIG_ON)
         return settings_seeds_create_secret(change, "secret");
     bool is_set = text[0] == '\0' || config_parse_secret(text, secret)
-                      ? settings_set(change, "secret", "secret", text)
+                      ? set_secret(change, "secret", text)
                       : settings_fail(change, "secret",
                                       "The secret of a private pool has 64 digits, 0 to f.");
     explicit_bzero(secret, sizeof(secret));

@@ -34,7 +34,7 @@ static const struct {
     {"proxy", {nullptr}},
     {"pool", {"seed", "secret", "first-node"}},
     {"seed", {nullptr}},
-    {"secret", {nullptr}},
+    {"secret", {"replaced-secrets"}},
     {"rendezvous", {nullptr}},
     {"first-node", {nullptr}},
     {"stratum-listen", {nullptr}},
@@ -72,6 +72,13 @@ static size_t find_key(const char *key)
     return i;
 }
 
+// The secret of an invitation can be replaced here (config/replaced.h).
+static bool is_fixed(const struct config *config, const struct config_row *row)
+{
+    return config->given[config_row_index(row)] > CONFIG_LAYER_SETUP &&
+           !(config->is_invited[config_row_index(row)] && strcmp(row->name, "secret") == 0);
+}
+
 // running: the node's pool, if the row is `pool`; else nullptr.
 static bool is_overridden(const struct config *config, const struct config_row *row,
                           const struct pool *running, struct error *sentence)
@@ -80,7 +87,7 @@ static bool is_overridden(const struct config *config, const struct config_row *
     enum config_layer layer = config->given[config_row_index(row)];
     bool is_invited = config->is_invited[config_row_index(row)];
     const char *name = is_invited ? "pool" : row->name;
-    if (layer <= CONFIG_LAYER_SETUP)
+    if (!is_fixed(config, row))
         return false;
     config_variable(name, variable);
     if (layer == CONFIG_LAYER_FILE)
@@ -124,7 +131,7 @@ bool settings_is_locked(const struct config *config, const struct pool *running,
 
 bool settings_is_overridden(const struct settings_change *change, const char *key)
 {
-    return change->before.given[config_row_index(config_row_find(key))] > CONFIG_LAYER_SETUP;
+    return is_fixed(&change->before, config_row_find(key));
 }
 
 struct json_value settings_value(const struct settings_change *change, const char *member)

@@ -66,8 +66,9 @@ struct settings_change {
     struct config setup;              // CONFIG_SETUP_FILE alone, with the edits
     struct config fresh;              // all layers, with the edits
     struct pool left;                 // the running pool, once settings_pool's edit has begun
-    struct pool stored; // only at the first start: the pool of the store; zeros if there is none
-    bool is_return;     // the node returns to an earlier pool and its seeds
+    struct pool stored;    // only at the first start: the pool of the store; zeros if there is none
+    bool is_return;        // the node returns to an earlier pool and its seeds
+    bool has_other_secret; // the pool stays, but not its secret
     bool has_invited_secret, has_invited_rendezvous; // an invitation supplied these
     bool has_invited_maker, trusts_maker;
     bool has_created_secret;

@@ -2,6 +2,7 @@
 // It is zero in an open pool. Stores of earlier releases have no record.
 #include "node/io/pool/secret.h"
 #include <string.h>
+#include <strings.h>
 #include "node/coin/pow/sha256.h"
 #include "node/config/check.h"
 #include "node/config/table.h"
@@ -34,7 +35,7 @@ static bool is_meant(const struct config *config, const struct pool *next)
     struct error ignored;
     bool is_invited =
         invitation_text_read_value(config->pool, &invitation, &ignored) == INVITATION_OK;
-    bool has_secret = is_invited && invitation.secret[0] != '\0';
+    bool has_secret = is_invited && strcasecmp(invitation.secret, config->secret) == 0;
     invitation_clear(&invitation);
     if (config->secret[0] != '\0')
         return has_secret;

@@ -20,8 +20,6 @@ const REMEDIES = [
     // Other nodes
     [' and by "shoal dht"', ''],
     ['"shoal pool secret" prints', 'a command prints', '#/manual/pools'],
-    ['"shoal backup DIR" saves that file as DIR/pool', 'the manual shows how to get that file',
-     '#/manual/federation'],
     ['set rendezvous = 1 and restart it', 'make it findable without an open port',
      '#/settings/rendezvous'],
     ['peer-listen', 'the peer port', '#/settings/peer-listen'],

@@ -1,6 +1,7 @@
 // An invitation as the value of `pool`: what it sets, and where it does not appear.
 #include "tests/support/unit.h"
 #include "tests/unit/node/config/fixture.h"
+#include "node/config/replaced.h"
 #include "node/config/values/invitation.h"
 #include "tests/unit/node/config/values/invitation_sample.h"
 
@@ -84,6 +85,27 @@ UNIT_TEST(seeds_add_up_rendezvous_0_wins_and_another_secret_is_refused, set_up, 
     assert_is_applied(&fixture->config);
     assert_false(READ(fixture, DAEMON, "--secret", OTHER_SECRET, "--pool", sample));
     assert_says(fixture, "secret: differs from the secret of the invitation");
+    assert_keeps_the_secret(fixture->error.text);
+}
+
+UNIT_TEST(replaced_secret_of_an_invitation_never_returns, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    struct config *config = &fixture->config;
+    char replaced[CONFIG_TEXT_SIZE];
+    assert_true(READ(fixture, DAEMON, "--pool", sample));
+    for (unsigned i = 1; i <= 200; i++) { // more than the key can hold
+        config_write_replaced(config, "", replaced);
+        memcpy(config->replaced_secrets, replaced, sizeof(replaced));
+        assert_true(config_has_replaced(config, config->secret));
+        snprintf(config->secret, sizeof(config->secret), "%.56s%08x", OTHER_SECRET, i);
+        assert_false(config_has_replaced(config, config->secret));
+    }
+    assert_true(READ(fixture, DAEMON, "--pool", sample, "--replaced-secrets", replaced, "--secret",
+                     OTHER_SECRET));
+    assert_string_equal(config->secret, OTHER_SECRET);
+    assert_false(READ(fixture, DAEMON, "--pool", sample, "--replaced-secrets", replaced));
+    assert_says(fixture, "pool: ");
     assert_keeps_the_secret(fixture->error.text);
 }
 

@@ -190,12 +190,55 @@ WORLD_TEST(secret_of_the_configuration_is_replaced_there)
     reconnect(&club, FOUNDER);
     const char *invitation = invite(founder, "--address node");
     assert_contains(shoal_try(founder, "invite --new-secret --address node").error, "sets secret");
-    assert_int_equal(shoal_try(club.nodes[REMOVED], "invite --new-secret --address cho").status, 1);
     struct answer answer =
         client_post(client_with_role(club.nodes[REMOVED], "admin"), "settings/seeds",
                     world_text(world, "{'mode':'save','seeds':'%s'}", invitation));
     assert_int_equal(answer.status, 409);
     assert_contains(answer.text, "sets pool");
+}
+
+static void restart_with(struct shoal *node, const char *invitation)
+{
+    shoal_stop(node);
+    shoal_configure(node, "pool = %s", invitation);
+    shoal_start(node);
+}
+
+static void await_peers(struct shoal *node, int64_t count)
+{
+    world_advance(shoal_world(node), 2 * MINUTE);
+    assert_int_equal(node_peers(node), count);
+}
+
+WORLD_TEST(replaced_secret_wins_over_each_invitation_that_had_it)
+{
+    struct cluster club = begin(world, "upnp = 0");
+    struct shoal *founder = club.nodes[FOUNDER], *follower = club.nodes[FOLLOWER];
+    struct shoal *invited = club.nodes[REMOVED];
+    const char *first = invite(founder, "--address node");
+    const char *second = invite(invited, "--new-secret --address cho");
+    paste(follower, second);
+    await_peers(invited, 1);
+    await_peers(founder, 0);
+
+    // Neither a restart, nor an old invitation that is new in the file, readmits the founder.
+    restart_with(invited, first);
+    restart_with(follower, first);
+    await_peers(founder, 0);
+    restart_with(invited, second);
+    const char *third = invite(invited, "--new-secret --address cho");
+    restart_with(invited, first);
+    await_peers(invited, 0);
+    restart_with(follower, third);
+    await_peers(invited, 1);
+
+    const char *fourth = invite(founder, "--new-secret --address node");
+    restart_with(invited, fourth);
+    await_peers(founder, 1);
+    await_peers(follower, 0);
+    struct answer answer = client_post(client_with_role(invited, "admin"), "settings/seeds",
+                                       "{'mode':'save','private':'0'}");
+    assert_int_equal(answer.status, 409);
 }
 
 // It would otherwise send its miners away until a member has followed.
@@ -346,13 +389,15 @@ WORLD_TEST(secret_that_is_deleted_from_the_file_is_replaced_in_one_restart)
     shoal_stop(founder);
     shoal_configure(founder, "secret = %s", shoal_run(founder, "pool secret"));
     shoal_start(founder);
-    paste(club.nodes[FOLLOWER], invite(founder, "--address node"));
+    const char *old = invite(founder, "--address node");
+    paste(club.nodes[FOLLOWER], old);
     world_until(world, node_peers(founder) == 1, MINUTE);
     assert_contains(shoal_try(founder, "invite --new-secret --address node").error,
                     "without a restart");
     shoal_configure(founder, "secret =");
     invite(founder, "--new-secret --address node");
     reconnect(&club, FOUNDER);
-    world_advance(world, 2 * MINUTE);
-    assert_int_equal(node_peers(founder), 0);
+    await_peers(founder, 0);
+    restart_with(founder, old);
+    await_peers(founder, 0);
 }
