@@ -44,6 +44,9 @@ static bool stage_file(const struct restoration *restore, const struct backup_fi
 static bool is_taken(const struct restoration *restore, const char *name)
 {
     enum backup_part_kind part = backup_part_of(name);
+    // The configuration file belongs to this machine. It can name a program, which no upload may.
+    if (strcmp(name, CONFIG_DEFAULT_FILE) == 0)
+        return false;
     if (backup_is_part(name) || strcmp(name, BACKUP_STORE) == 0 || backup_is_left_out(name) ||
         part == PART_HISTORY || replacement_has(restore->replacement, name))
         return false;

@@ -203,6 +203,34 @@ UNIT_TEST(paths_inside_the_data_directory_follow_its_move, set_up, tear_down)
     test_folder_remove(&folder);
 }
 
+UNIT_TEST(file_in_the_data_directory_is_read_unless_another_is_named, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    const struct test_folder folder = test_folder_new();
+    char path[TEST_PATH_SIZE];
+    test_folder_file(&folder, CONFIG_DEFAULT_FILE, path);
+    assert_int_equal(symlink(fixture->path, path), 0);
+    write_file(fixture, "node-name = file\nupnp = 0\n");
+    assert_true(READ(fixture, REQUIRED, "--data", folder.path, "--node-name", "flag"));
+    assert_string_equal(fixture->config.config_file, path);
+    assert_string_equal(fixture->config.node_name, "flag");
+    assert_int_equal(config_layer_of(&fixture->config, "upnp"), CONFIG_LAYER_FILE);
+    assert_true(READ(fixture, REQUIRED, "--data", folder.path, "--config", "/dev/null"));
+    assert_int_equal(config_layer_of(&fixture->config, "upnp"), CONFIG_LAYER_DEFAULT);
+
+    // Only the default directory can be overridden by its own file.
+    char home[TEST_PATH_SIZE];
+    test_folder_file(&folder, ".shoal", home);
+    assert_int_equal(symlink(folder.path, home), 0);
+    setenv("HOME", folder.path, 1);
+    assert_true(READ(fixture, REQUIRED));
+    assert_string_equal(fixture->config.node_name, "file");
+    write_file(fixture, "data = /nowhere\n");
+    assert_false(READ(fixture, REQUIRED));
+    assert_says(fixture, "data: ");
+    test_folder_remove(&folder);
+}
+
 UNIT_TEST(only_the_file_sets_a_program, set_up, tear_down)
 {
     struct fixture *fixture = *state;

@@ -1,4 +1,5 @@
 // A restore takes away nothing that the owner has done since the backup.
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -341,6 +342,37 @@ WORLD_TEST(newer_backup_of_another_pool_has_the_newer_secret_of_the_first_one)
     shoal_start(moved);
     act(moved, "settings/pool", first);
     assert_string_equal(shoal_run(moved, "invite --address node:8400"), invitation);
+}
+
+WORLD_TEST(replaced_secret_survives_a_move_with_the_old_invitation)
+{
+    struct scene scene = begin(world);
+    act(scene.node, "settings/seeds", "{'private':'1'}");
+    const char *old = invitation_of(scene.node);
+    act(scene.node, "settings/seeds", "{'new_secret':'1'}");
+    const char *invitation = shoal_run(scene.node, "invite --address node:8400");
+    struct shoal *moved = scene_add_node(&scene, "moved");
+    shoal_configure(moved, "pool = %s\nfirst-node =", old);
+    shoal_run(moved, "restore %s", back_up(scene.node, "saved"));
+    shoal_stop(scene.node);
+    for (int start = 0; start < 2; start++) { // the first one tidies the restored settings
+        shoal_start(moved);
+        assert_string_equal(shoal_run(moved, "invite --address node:8400"), invitation);
+        shoal_stop(moved);
+    }
+}
+
+WORLD_TEST(backup_brings_no_configuration_file)
+{
+    struct scene scene = begin(world);
+    FILE *file = fopen(world_text(world, "%s/shoal.conf", shoal_data(scene.node)), "w");
+    assert_non_null(file);
+    fputs("notify-program = /bin/true\n", file);
+    fclose(file);
+    const char *saved = back_up(scene.node, "saved");
+    assert_int_equal(access(world_text(world, "%s/shoal.conf", saved), F_OK), 0);
+    struct shoal *moved = add_machine(&scene, saved);
+    assert_int_equal(access(world_text(world, "%s/shoal.conf", shoal_data(moved)), F_OK), -1);
 }
 
 WORLD_TEST(node_in_another_pool_gets_the_receivers_of_its_lost_store_back)
