@@ -70,6 +70,7 @@ const COMMANDS = {
 
 const ROUTES = {
     'GET /activity': ['', '?address={address}'],
+    'GET /addresses': ['', '?miners=own'],
     'GET /addresses/{address}/payments': ['', '?by=day'],
     'GET /addresses/{address}/payments/file': ['?until=2021'], // all would exceed its limit
     'GET /addresses/{address}/statement': ['?sum=1'],

@@ -1,6 +1,7 @@
 // The documents "addresses" and "address": all miners of this node by payout address, and one
 // address with its workers, expected payouts and past payouts.
 #include <stdlib.h>
+#include <string.h>
 #include "node/notify/notify.h"
 #include "node/api/documents/parts.h"
 #include "node/view/money/earnings.h"
@@ -8,6 +9,7 @@
 
 static const struct column address_row_columns[] = {
     INLINE(view_miner, book.payout, document_payee_schema),
+    COLUMN("is_guest", view_miner, book.is_guest, BOOL, "True if only guests have used it."),
     COLUMN("workers_count", view_miner, book.workers_count, COUNT,
            "Workers of this address that the node remembers, connected or not.", .head = "workers"),
     COLUMNS_IDLE(view_miner, workers, ""),
@@ -34,7 +36,9 @@ static void put_page_addresses(struct sink *sink, const void *parent)
 
 static const struct column addresses_columns[] = {
     COLUMN("total", addresses_page, list.count, COUNT, "Addresses on all pages together."),
-    COLUMNS_IDLE(addresses_page, list.workers, ", on all pages together"),
+    COLUMN("guests_count", addresses_page, list.guests_count, COUNT,
+           "Addresses that only guests have used, whether they are listed or not."),
+    COLUMNS_IDLE(addresses_page, list.workers, ", of all addresses"),
     LIST("addresses", put_page_addresses, address_row_schema,
          "Miners by payout address, the highest hashrate first."),
     COLUMN_NEXT(addresses_page, page.next),
@@ -45,14 +49,19 @@ static const struct schema addresses_schema =
 static void put_addresses(const struct document_sources *sources, struct document_call *call,
                           struct sink *sink)
 {
-    struct addresses_page page = {.list = view_miners(sources->view, document_range(call))};
+    bool omits_guests = strcmp(document_value(call, "miners")->text, "own") == 0;
+    struct addresses_page page = {
+        .list = view_miners(sources->view, document_range(call), omits_guests)};
     page.page = document_page(call, page.list.count);
     SINK_PUT(sink, &page);
     free(page.list.items);
 }
 
-static const struct api_parameter addresses_parameters[] = {{PARAMETER_LIMIT(500, 50)},
-                                                            {PARAMETER_SKIPPED}};
+static const struct api_parameter addresses_parameters[] = {
+    {"miners", API_WORD, .words = "here own", .meaning = "own: without guests."},
+    {PARAMETER_LIMIT(500, 50)},
+    {PARAMETER_SKIPPED},
+};
 
 const struct document addresses_document = {
     .route = {.name = "addresses",
@@ -140,6 +149,8 @@ static const struct column address_columns[] = {
     INLINE(address_page, miner.book.payout, document_payee_schema),
     COLUMN("is_known_here", address_page, miner.is_known, BOOL,
            "False if the address never mined here; the pool may still credit it."),
+    COLUMN("is_guest", address_page, miner.book.is_guest, BOOL,
+           "True if only guests have used it here."),
     COLUMN("workers_count", address_page, miner.book.workers_count, COUNT,
            "Workers of this address that the node remembers, connected or not."),
     COLUMN("workers_mining", address_page, miner.workers_mining, COUNT,

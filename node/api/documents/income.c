@@ -87,11 +87,13 @@ static const struct column income_columns[] = {
     COLUMN("has_estimates", view_income, newcomer.has_estimates, BOOL, ESTIMATES_DOC),
     NESTED("newcomer", view_income, newcomer, odds_schema, "For `hashrate`, if it started now."),
     NESTED("own", view_income, own, odds_schema,
-           "For the connected miners together, without those of `solo`; null: none works here.",
+           "For the owner's connected miners together, without those of `solo`; null: none.",
            .null = UNLESS(view_income, has_own)),
     NESTED("solo", view_income, solo, odds_schema, "The same for those that have chosen solo.",
            .null = UNLESS(view_income, has_solo)),
     COLUMN("addresses", view_income, addresses, COUNT, "Connected addresses with a hashrate."),
+    COLUMN("guest_addresses", view_income, guest_addresses, COUNT,
+           "Of these, those that only guests use. `own` and `solo` leave them out."),
 };
 const struct schema document_income_schema = SCHEMA(view_income, income_columns);
 

@@ -29,6 +29,7 @@ static const struct column worker_columns[] = {
     COLUMN("name", view_worker, book.name, TEXT,
            "Worker name, the user name after the address; empty: none.", .head = "worker"),
     INLINE_AT(view_worker, book.facts, facts_schema),
+    COLUMN("is_guest", view_worker, book.is_guest, BOOL, "True if only guests have used it."),
     COLUMN("is_online", view_worker, is_online, BOOL, "True if the worker is connected."),
     COLUMN("is_silent", view_worker, is_silent, BOOL, "True in the state silent."),
     COLUMN("is_away", view_worker, is_away, BOOL, "True in the state away."),

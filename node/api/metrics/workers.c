@@ -18,6 +18,11 @@ static const struct column_metric idle_metric = {
             "inactive workers.",
 };
 
+static const struct column_metric guest_metric = {
+    .name = "shoal_worker_guest",
+    .help = "1 if the worker is a guest. Absent for the owner's workers.",
+};
+
 // One pass over all workers: the format wants all series of a metric together.
 struct series {
     const struct document_sources *sources;
@@ -106,6 +111,11 @@ static void write_worker(void *context, const struct view_worker *worker)
             write_line(series, "", 1);
         return;
     }
+    if (series->metric == &guest_metric) {
+        if (worker->book.is_guest)
+            write_line(series, "", 1);
+        return;
+    }
     if (series->schema == nullptr) {
         write_shares(series, worker->book.figures.shares);
         return;
@@ -162,6 +172,7 @@ void metrics_write_workers(const struct document_sources *sources, struct metric
     struct schema narrow = {.columns = nullptr};
     write_columns(&series, &document_worker_schema, &narrow, &narrow);
     write_metric(&series, &idle_metric, nullptr, false);
+    write_metric(&series, &guest_metric, nullptr, false);
     write_metric(&series, &shares_metric, nullptr, false);
     place->is_done = place->metric == series.metrics_count;
 }

@@ -61,7 +61,17 @@ void view_each_address(const struct view *view, struct now now, view_miner_visit
 static void add_miner(void *context, const struct miner_view *miner)
 {
     struct view_miners *list = context;
+    list->guests_count += miner->is_guest;
     list->items[list->count++] = *miner;
+}
+
+static void add_own_miner(void *context, const struct miner_view *miner)
+{
+    struct view_miners *list = context;
+    if (miner->is_guest)
+        list->guests_count++;
+    else
+        add_miner(list, miner);
 }
 
 // Sorts by hashrate, the highest first. Among equal (idle) addresses, the newest share comes first.
@@ -76,12 +86,12 @@ static int compare_miners(const void *a, const void *b)
     return script_compare(&left->payout, &right->payout);
 }
 
-struct view_miners view_miners(const struct view *view, struct sorted_range page)
+struct view_miners view_miners(const struct view *view, struct sorted_range page, bool omits_guests)
 {
     const struct miner_book *book = view->books->miner_book;
     struct view_miners list = {.items = memory_new(miner_book_count(book), sizeof(*list.items)),
                                .workers = miner_book_count_workers(book, nullptr, view_now(view))};
-    miner_book_each(book, view_now(view), add_miner, &list);
+    miner_book_each(book, view_now(view), omits_guests ? add_own_miner : add_miner, &list);
     sorted_part(list.items, list.count, sizeof(*list.items), compare_miners, page);
     return list;
 }

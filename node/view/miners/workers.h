@@ -30,9 +30,11 @@ void view_each_address(const struct view *view, struct now now, view_miner_visit
 struct view_miners {
     struct miner_view *items;
     size_t count;
+    size_t guests_count; // also if they are omitted
     struct worker_counts workers;
 };
-struct view_miners view_miners(const struct view *view, struct sorted_range page);
+struct view_miners view_miners(const struct view *view, struct sorted_range page,
+                               bool omits_guests);
 
 struct view_worker {
     const struct script *payout;

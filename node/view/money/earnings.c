@@ -280,7 +280,8 @@ struct address_rates {
     double solo, foreign; // at this node; `foreign` goes to fall-back pools
     double aux_shared,
         aux_solo; // of `shared` and `solo`, the hashrates that earn the auxiliary coin
-    size_t count;
+    size_t count, guests_count;
+    struct view_parts sums; // hashrates of all the owner's addresses, only beside guests
     double all; // also of the addresses beyond ADDRESSES_MAX, which the figures above leave out
 };
 
@@ -309,7 +310,17 @@ static void add_connected(void *context, const struct miner_view *miner)
     struct address_rates *rates = context;
     if (miner->connections == 0 || miner->figures.hashrates[RATE_1H] == 0)
         return;
-    rates->all += miner->figures.hashrates[RATE_1H];
+    if (miner->is_guest) {
+        rates->guests_count++;
+        return;
+    }
+    double all = miner->figures.hashrates[RATE_1H];
+    rates->all += all;
+    if (miner_book_has_guests(rates->view->books->miner_book)) {
+        struct view_parts parts = view_parts(rates->view, &miner->payout, RATE_1H);
+        rates->sums.pool += all * parts.pool;
+        rates->sums.solo += all * parts.solo;
+    }
     if (++rates->count <= ADDRESSES_MAX)
         add_rates(rates, miner);
 }
@@ -322,13 +333,18 @@ static void add_own_odds(struct view_income *income, const struct view *view,
     double aux_part = rates.aux_shared / rates.shared.hashrate;
     double aux_solo_part = rates.aux_solo / rates.solo;
     if (rates.count > ADDRESSES_MAX) {
-        struct view_parts parts = view_parts(view, nullptr, RATE_1H);
+        // The parts of the whole node are cheaper, but include the guests.
+        struct view_parts parts = miner_book_has_guests(view->books->miner_book)
+                                      ? (struct view_parts){.pool = rates.sums.pool / rates.all,
+                                                            .solo = rates.sums.solo / rates.all}
+                                      : view_parts(view, nullptr, RATE_1H);
         double shared = rates.all * parts.pool;
         rates.shared =
             (struct odds_miner){shared, .part = shared / fmax(pools[COIN_OWN].hashrate, shared)};
         rates.solo = rates.all * parts.solo;
     }
-    income->addresses = rates.count;
+    income->addresses = rates.count + rates.guests_count;
+    income->guest_addresses = rates.guests_count;
     income->has_own = rates.shared.hashrate > 0;
     income->has_solo = rates.solo > 0;
     income->own = make_odds(pools, rates.shared, aux_part, 0);

@@ -27,9 +27,9 @@ struct view_odds {
 };
 
 struct view_income {
-    struct view_odds newcomer;  // a small device that would join now
-    struct view_odds own, solo; // the connected miners together; `solo` mine so by choice
-    size_t addresses;           // of those miners
+    struct view_odds newcomer;         // a small device that would join now
+    struct view_odds own, solo;        // the owner's connected miners together; `solo` by choice
+    size_t addresses, guest_addresses; // of all connected miners, and of the guests among them
     double sats_per_day, aux_sats_per_day, first_payment_s; // of the newcomer; unknown without work
     double pool_hashrate, counts_after_s;
     bool has_own, has_solo;

@@ -7,8 +7,9 @@ import { count } from '../figures/units.js';
 
 /** @type {Column<Api['Addresses']['addresses'][number]>[]} */
 const columns = [
-    { label: 'Address', kind: 'wide', cell: ({ address, script }) => ({
-        mainId: address ?? script, href: address === null ? undefined : paymentsLink(address) }) },
+    { label: 'Address', kind: 'wide', cell: ({ address, script, is_guest: isGuest }) => ({
+        mainId: address ?? script, note: isGuest ? 'guest' : undefined,
+        href: address === null ? undefined : paymentsLink(address) }) },
     { label: 'Workers', kind: 'number', isMinor: true, cell: (miner) => ({
         main: count(miner.workers_count) }) },
     { label: 'Hashrate', kind: 'number', cell: (miner) => ({

@@ -18,7 +18,7 @@ const CERTAIN = 0.95; // chances above this are not worth a word
 const SHARES_ROUGH = 25; // with fewer, luck changes a hashrate by more than a fifth
 const WORKERS_SHOWN = 10; // a farm has thousands; the page Workers lists them
 
-export const ADDRESSES_PATH = 'addresses?limit=5'; // all those of a home
+export const ADDRESSES_PATH = 'addresses?limit=5&miners=own'; // all those of a home
 
 /** @typedef {Api['Prospect'] & { money: import('./units.js').Money }} Prospect */
 

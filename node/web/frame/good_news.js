@@ -1,7 +1,7 @@
 // The large notice for a block or a payment, above every page. It stays until it is dismissed, so
 // it also reports what happened while the page was closed. Only blocks in the coin's chain count,
 // and unconfirmed ones, which the notice marks as unconfirmed. The notice of a block that is lost
-// later goes away.
+// later goes away. The page of an address announces only the blocks of that address.
 import { byId, make, rebuild } from '../widgets/dom.js';
 import { dayOf } from '../data/zone.js';
 import { ADDRESSES_PATH, pathOf, paymentsPathOf, received } from '../figures/earnings.js';
@@ -53,18 +53,27 @@ function load(key, now) {
     }
 }
 
-/** @param {Known} documents @returns {News[]} One for each block, the newest first. */
-function newsOf({ own, blocks, history }) {
+/**
+ * @param {Known} documents
+ * @param {string | null} subject - The address that the page is about.
+ * @returns {News[]} One for each block, the newest first.
+ */
+function newsOf({ own: owner, addresses, blocks, history }, subject) {
+    const own = subject === null || subject === owner?.address ? owner : null;
+    const only = subject ?? own?.address;
+    const isWanted = (/** @type {string | null} */ address) => (only ? address === only :
+        !addresses?.guests_count || addresses.addresses.some((each) => each.address === address));
     /** @type {Map<string, News>} */
     const all = new Map();
     const add = (/** @type {Omit<News, 'isAux'>} */ block,
                  /** @type {boolean} */ isAux, /** @type {Partial<News>} */ facts = {}) =>
         all.set(block.id, { ...all.get(block.id), ...block, isAux, ...facts });
-    history?.blocks.forEach((block) => add(block, false));
+    if (subject === null)
+        history?.blocks.forEach((block) => add(block, false));
     for (const [isAux, found, paid] of /** @type {const} */ ([
         [false, blocks?.blocks, own?.paid], [true, blocks?.aux?.blocks, own?.aux?.paid]])) {
         for (const block of found ?? [])
-            if (!own || block.address === own.address)
+            if (isWanted(block.address))
                 add(block, isAux, { finder: /[._]([^@]*)/.exec(block.user)?.[1] ?? '' });
         for (const payment of paid ?? [])
             add(payment, isAux,
@@ -119,8 +128,8 @@ export function makeNews() {
     /** @type {Memory | null} */
     let memory = null;
     addEventListener('storage', () => { memory = null; }); // another tab has dismissed news
-    /** @param {Known} documents @param {number} now */
-    const show = (documents, now) => {
+    /** @param {Known} documents @param {number} now @param {string | null} subject - See newsOf. */
+    const show = (documents, now, subject) => {
         if (documents.status === null) {
             card.hidden = true;
             return;
@@ -129,7 +138,7 @@ export function makeNews() {
         const { since, dismissed, dismissedAt = since } = memory ??= load(key, now);
         const isNew = (/** @type {{ id: string, found_at: number }} */ { id, found_at: at }) =>
             at >= since && !dismissed.includes(id.slice(-ID_DIGITS));
-        const news = newsOf(documents).filter(isNew);
+        const news = newsOf(documents, subject).filter(isNew);
         // Unconfirmed payments are in no sum of the node.
         const isCut = [documents.own?.paid, documents.own?.aux?.paid].some((paid = []) =>
             paid.length >= LISTED_MIN && paid.every(isNew) && paid.some(isPaid));
@@ -137,7 +146,8 @@ export function makeNews() {
         card.hidden = news.length === 0;
         if (card.hidden)
             return;
-        const { when, ...words } = wordsOf(news, isCut ? documents.ownPayments : null, now);
+        const isOwn = subject === null || subject === documents.own?.address;
+        const { when, ...words } = wordsOf(news, isCut && isOwn ? documents.ownPayments : null, now);
         rebuild(head, words, newsChildren);
         rebuild(detail, { when, ...words }, () =>
             [words.more, make('a', { href: words.href }, words.block), `, ${when}.`]);

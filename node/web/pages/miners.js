@@ -52,7 +52,7 @@ export function sharesCell({ shares }) {
 function workerCell(miner) {
     if (!miner.is_authorized)
         return { main: miner.is_subscribed ? 'logging in' : 'connecting', note: miner.peer ?? '' };
-    return payeeCell(miner, miner.worker);
+    return payeeCell(miner, `${miner.worker}${miner.is_guest ? ' (guest)' : ''}`.trim());
 }
 
 /** @param {Miner} miner @returns {Cell} */
@@ -93,7 +93,7 @@ const IDLE_STATES = ['away', 'silent', 'low'];
 const addressColumns = [
     { label: 'Address', kind: 'wide', cell: (miner) => ({
         ...payeeCell(miner),
-        note: [counted(miner.workers_count, 'worker'),
+        note: [...(miner.is_guest ? ['guest'] : []), counted(miner.workers_count, 'worker'),
                ...IDLE_STATES.filter((state) => miner[`workers_${state}`] > 0)
                    .map((state) => `${count(miner[`workers_${state}`])} ${state}`)].join(', ') }) },
     { label: 'Hashrate', kind: 'number', cell: (miner) =>

@@ -440,7 +440,7 @@ export function takeAddressFor(chain) {
     nextAddress = null;
 }
 
-/** @param {Known} documents @returns {string | null} The address, if only one mines here. */
+/** @param {Known} documents @returns {string | null} The owner's address, if there is only one. */
 export function onlyAddress({ addresses }) {
     return addresses?.total === 1 ? addresses.addresses[0].address : null;
 }

@@ -75,7 +75,7 @@ function hasTextSoon({ selector, wanted, ms }) {
 // Runs in the page.
 async function knowsOwner() {
     const { ownerAddress } = await import(new URL('widgets/parts.js', location.href));
-    const addresses = await (await fetch('api/v1/addresses?limit=1')).json();
+    const addresses = await (await fetch('api/v1/addresses?limit=1&miners=own')).json();
     return ownerAddress({ addresses }) !== null;
 }
 

@@ -97,7 +97,7 @@ UNIT_TEST(text_of_many_workers_comes_in_bounded_parts, node_fixture_set_up, node
         // The metric of shares has two lines for each worker.
         assert_in_range(count_in(&text, "{address=") - before, 0, 3 * workers);
     }
-    assert_int_equal(count_in(&text, "# TYPE"), 5);
+    assert_int_equal(count_in(&text, "# TYPE"), 6);
     assert_int_equal(count_in(&text, "} NaN\nshoal_worker_hashrate"), 0);
     assert_int_equal(count_in(&text, "{address="), 5 * workers);
     for (uint64_t ticket = 1; ticket <= WEB_WORKERS_SCRAPES_MAX + 2; ticket++) {

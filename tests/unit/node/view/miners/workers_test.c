@@ -150,7 +150,7 @@ UNIT_TEST(of_equal_miners_the_one_with_the_last_share_is_first, node_fixture_set
     mine(node, 1, "rig", 0, 30);
     mine(node, 3, "rig", 0, 20);
     mine(node, 2, "rig", 0, 10);
-    struct view_miners list = view_miners(node->view, (struct sorted_range){0, 4});
+    struct view_miners list = view_miners(node->view, (struct sorted_range){0, 4}, false);
     for (size_t i = 0; i < 4; i++) {
         const struct script payout = maker_script(expected[i]);
         assert_true(script_equal(&list.items[i].payout, &payout));

@@ -1,0 +1,51 @@
+// Guests are marked wherever miners are listed, and what they earn is never the owner's.
+#include <string.h>
+#include "tests/world/actors/scene.h"
+#include "tests/world/client.h"
+
+static void mine(struct world *world, struct rig *rig)
+{
+    for (int i = 0; i < 5; i++) {
+        rig_submit(rig, SHARE_PLAIN);
+        world_advance(world, 10 * SECOND);
+    }
+}
+
+WORLD_TEST(income_of_the_status_leaves_out_guests_and_lists_mark_them)
+{
+    struct scene scene = scene_prepare(world);
+    shoal_configure(scene.node, "stratum-public = 1");
+    scene_start(&scene);
+    struct client *client = client_new(scene.node, "visitor");
+    struct rig *guest =
+        rig_new(scene.node, &(struct rig_options){.name = "ben.rig", .port = SHOAL_PEER_PORT});
+    assert_true(rig_connect(guest));
+    world_until(world, rig_has_job(guest), SECOND);
+    mine(world, guest);
+    struct json_value income = json_get(client_read(client, "status"), "income");
+    assert_true(json_is_null(json_get(income, "own")));
+    assert_int_equal(integer_at(income, "addresses"), 1);
+    assert_int_equal(integer_at(income, "guest_addresses"), 1);
+
+    mine(world, scene.rig);
+    income = json_get(client_read(client, "status"), "income");
+    struct json_value own = client_read(client, "addresses/%s", rig_address(scene.rig));
+    assert_true(number_at(income, "own.hashrate") > 0);
+    assert_true(number_at(income, "own.hashrate") < 1.01 * number_at(own, "hashrate_1h"));
+    assert_false(truth_at(own, "is_guest"));
+    assert_true(truth_at(client_read(client, "addresses/%s", rig_address(guest)), "is_guest"));
+
+    struct json_value listed = client_read(client, "addresses?miners=own");
+    assert_int_equal(integer_at(listed, "total"), 1);
+    assert_int_equal(integer_at(listed, "guests_count"), 1);
+    assert_string_equal(text_at(listed, "addresses.0.address"), rig_address(scene.rig));
+    assert_true(truth_at(client_read(client, "workers?address=%s", rig_address(guest)),
+                         "workers.0.is_guest"));
+
+    assert_true(client_metric(client, "shoal_guest_sessions") == 1);
+    const char *metrics = client_get(client, "/metrics/workers").text;
+    assert_non_null(strstr(
+        metrics, world_text(world, "shoal_worker_guest{address=\"%s\"", rig_address(guest))));
+    assert_null(strstr(
+        metrics, world_text(world, "shoal_worker_guest{address=\"%s\"", rig_address(scene.rig))));
+}
