@@ -231,6 +231,7 @@ struct credited_share {
     uint32_t aux_bits; // bits that the share claims for the block on that tip; 0: no template
     uint8_t node_tag[SHARE_NODE_TAG_SIZE];
     uint32_t link_height;
+    uint32_t time; // its own, which can be later than that of the including link
     struct u256 weight;
     struct u256 fee; // the part of the weight that goes to the including link's script
     bool is_link;    // the including link itself

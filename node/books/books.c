@@ -172,6 +172,7 @@ void books_follow(struct books *books, const struct books_tips *tips, struct now
     struct mono_time next = MONO_NEVER;
     if (miner_book_tick(books->miner_book, book_clock_now(&books->clock, now)))
         next = mono_after(now.mono, STEP_MS);
+    standings_set_clock(books->standings, wall_seconds(book_clock_now(&books->clock, now).wall));
     if (standings_follow(books->standings, tips->is_behind))
         next = mono_after(now.mono, STEP_MS);
     credited_days_follow(books->credited_days, book_clock_now(&books->clock, now));

@@ -416,6 +416,7 @@ static enum found read_share(const struct sharechain *chain, const struct hash25
         credited->aux_bits = share.aux_work.bits;
     }
     memcpy(credited->node_tag, share.info.node_tag, sizeof(credited->node_tag));
+    credited->time = share.info.time;
     credited->link_height = share.info.link_height;
     credited->weight = entry_weight(chain, entry);
     credited->is_block = target_bits_are_met(&credited->pow, header.bits);

@@ -78,8 +78,9 @@ static const struct column period_columns[] = {
     COLUMN("begins_at", period_row, begins_at, TIME,
            "When the period begins; null: nothing is counted yet.",
            .null = UNLESS(period_row, counted.view.is_known)),
-    COLUMN("seconds", period_row, seconds, COUNT,
-           "Length of the period, up to the time of the newest link."),
+    COLUMN(
+        "seconds", period_row, seconds, COUNT,
+        "Length of the period, up to the newest link or, in an idle pool, to an hour or two ago."),
 };
 static const struct schema period_schema = SCHEMA(period_row, period_columns);
 

@@ -137,14 +137,6 @@ static void state_trim(struct standings_state *state)
     }
 }
 
-static struct credited_work *tally_at(struct credited_work *ring, size_t count, uint32_t number)
-{
-    struct credited_work *tally = &ring[number % count];
-    if (tally->number != number)
-        *tally = (struct credited_work){.number = number};
-    return tally;
-}
-
 // share: nullptr for a fee.
 static void tally_add(struct credited_work *tally, const struct u256 *work,
                       const struct counted_share *share)
@@ -158,9 +150,20 @@ static void tally_add(struct credited_work *tally, const struct u256 *work,
     tally->blocks += share->is_block ? 1 : 0;
 }
 
+// A share that is credited late must not displace a newer tally from its place in the ring.
+static void ring_add(struct credited_work *ring, size_t count, uint32_t number,
+                     const struct u256 *work, const struct counted_share *share)
+{
+    struct credited_work *tally = &ring[number % count];
+    if (tally->number < number)
+        *tally = (struct credited_work){.number = number};
+    if (tally->number == number)
+        tally_add(tally, work, share);
+}
+
 static void streak_add(struct standings_row *row, uint32_t day)
 {
-    if (row->streak > 0 && row->streak_day == day)
+    if (row->streak > 0 && row->streak_day >= day)
         return;
     row->streak = row->streak > 0 && row->streak_day + 1 == day ? row->streak + 1 : 1;
     row->streak_day = day;
@@ -171,14 +174,15 @@ static void streak_add(struct standings_row *row, uint32_t day)
 static void row_add(struct standings_row *row, uint32_t time, const struct u256 *work,
                     const struct counted_share *share)
 {
-    tally_add(tally_at(row->hours, HOURS_COUNT, time / HOUR_S), work, share);
-    tally_add(tally_at(row->days, DAYS_COUNT, time / DAY_S), work, share);
+    ring_add(row->hours, HOURS_COUNT, time / HOUR_S, work, share);
+    ring_add(row->days, DAYS_COUNT, time / DAY_S, work, share);
     tally_add(&row->all, work, share);
     if (share == nullptr)
         return;
-    if (row->first_at == 0)
+    if (row->first_at == 0 || time < row->first_at)
         row->first_at = time;
-    row->last_at = time;
+    if (time > row->last_at)
+        row->last_at = time;
     streak_add(row, time / DAY_S);
 }
 
@@ -214,7 +218,7 @@ static void add_milestone(struct standings_state *state, const struct counted_li
         .share = share->id,
         .pow = share->pow,
         .height = link->height,
-        .time = link->time,
+        .time = share->time,
     };
     state_add_milestone(state, &milestone);
 }
@@ -235,7 +239,7 @@ static void share_count(struct standings_state *state, const struct counted_link
     struct u256 work = u256_subtract(&share->weight, &share->fee);
     struct standings_row *row = state_row(state, STANDINGS_ADDRESSES, &share->script, &share->team);
     uint32_t streak_before = row->streak_longest;
-    row_add(row, link->time, &work, share);
+    row_add(row, share->time, &work, share);
     uint32_t streak = row->streak_longest;
     if (row->all.shares == 1)
         add_milestone(state, link, share, MILESTONE_FIRST_GRAIN, 1);
@@ -250,7 +254,7 @@ static void share_count(struct standings_state *state, const struct counted_link
     if (streak > streak_before &&
         (streak == 7 || streak == 30 || streak == 100 || streak % 365 == 0))
         add_milestone(state, link, share, MILESTONE_STREAK, streak);
-    team_add(state, link->time, &work, share, share);
+    team_add(state, share->time, &work, share, share);
 }
 
 static void round_count(struct standings_round *round, const struct counted_link *link)

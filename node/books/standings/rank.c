@@ -10,26 +10,27 @@ static uint32_t back(uint32_t number, uint32_t steps)
     return number > steps ? number - steps : 0;
 }
 
-static uint32_t first_hour(const struct standings_state *state)
+static uint32_t first_hour(uint32_t present)
 {
-    return back(state->at.time / HOUR_S, HOURS_COUNT - 1);
+    return back(present / HOUR_S, HOURS_COUNT - 1);
 }
 
-static uint32_t first_day(const struct standings_state *state)
+static uint32_t first_day(uint32_t present)
 {
-    return back(state->at.time / DAY_S, DAYS_COUNT - 1);
+    return back(present / DAY_S, DAYS_COUNT - 1);
 }
 
 uint32_t standings_period_start(const struct standings *standings, enum standings_period period,
                                 uint32_t *seconds)
 {
     const struct standings_state *state = standings_state(standings);
-    uint32_t start = period == STANDINGS_DAY    ? first_hour(state) * HOUR_S
-                     : period == STANDINGS_WEEK ? first_day(state) * DAY_S
+    uint32_t present = standings_present(standings);
+    uint32_t start = period == STANDINGS_DAY    ? first_hour(present) * HOUR_S
+                     : period == STANDINGS_WEEK ? first_day(present) * DAY_S
                                                 : 0;
     if (start < state->at.since_time)
         start = state->at.since_time;
-    *seconds = state->at.time > start ? state->at.time - start : 1;
+    *seconds = present > start ? present - start : 1;
     return start;
 }
 
@@ -49,20 +50,20 @@ static struct credited_work sum(const struct credited_work *ring, size_t count, 
     return all;
 }
 
-// The tally of a period that ends at the state's time.
-static struct credited_work row_tally(const struct standings_state *state,
-                                      const struct standings_row *row, enum standings_period period)
+// The tally of a period that ends at `present`.
+static struct credited_work row_tally(uint32_t present, const struct standings_row *row,
+                                      enum standings_period period)
 {
-    return period == STANDINGS_DAY    ? sum(row->hours, HOURS_COUNT, first_hour(state))
-           : period == STANDINGS_WEEK ? sum(row->days, DAYS_COUNT, first_day(state))
+    return period == STANDINGS_DAY    ? sum(row->hours, HOURS_COUNT, first_hour(present))
+           : period == STANDINGS_WEEK ? sum(row->days, DAYS_COUNT, first_day(present))
                                       : row->all;
 }
 
 static void fill_entry(const struct standings *standings, const struct standings_row *row,
                        enum standings_period period, struct standings_entry *entry)
 {
-    const struct standings_state *state = standings_state(standings);
-    struct credited_work tally = row_tally(state, row, period);
+    uint32_t present = standings_present(standings);
+    struct credited_work tally = row_tally(present, row, period);
     uint32_t seconds;
     standings_period_start(standings, period, &seconds);
     *entry = (struct standings_entry){
@@ -75,7 +76,7 @@ static void fill_entry(const struct standings *standings, const struct standings
         .blocks = tally.blocks,
         .best = tally.best,
         // A streak ends after a whole day without a share.
-        .streak_days = row->streak_day + 1 >= state->at.time / DAY_S ? row->streak : 0,
+        .streak_days = row->streak_day + 1 >= present / DAY_S ? row->streak : 0,
         .streak_longest_days = row->streak_longest,
         .first_at = row->first_at,
         .last_at = row->last_at,
@@ -131,7 +132,8 @@ struct u256 standings_work(const struct standings *standings, enum standings_per
     for (size_t i = 0; i < state->rows_count; i++) {
         if (state->rows[i]->subject != STANDINGS_ADDRESSES)
             continue;
-        struct credited_work tally = row_tally(state, state->rows[i], period);
+        struct credited_work tally =
+            row_tally(standings_present(standings), state->rows[i], period);
         work = u256_add(&work, &tally.work);
     }
     return work;

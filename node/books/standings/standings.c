@@ -23,6 +23,7 @@ struct standings {
     struct saved_states saved;
     uint32_t links_unsaved; // of the settled state
     bool is_save_wanted;
+    int64_t clock_s;
     struct hash256 followed;               // the tip when nothing was left to count
     size_t effort;                         // of this step so far
     struct counted_link *read[READ_COUNT]; // by height
@@ -31,6 +32,19 @@ struct standings {
 const struct standings_state *standings_state(const struct standings *standings)
 {
     return standings->current.at.is_known ? &standings->current : &standings->settled;
+}
+
+void standings_set_clock(struct standings *standings, int64_t now_s)
+{
+    standings->clock_s = now_s;
+}
+
+// Whole hours, so that nodes whose clocks differ a little nearly always agree.
+uint32_t standings_present(const struct standings *standings)
+{
+    int64_t idle_until = (standings->clock_s / HOUR_S - 1) * HOUR_S;
+    uint32_t time = standings_state(standings)->at.time;
+    return idle_until > time ? (uint32_t)idle_until : time;
 }
 
 const char *milestone_kind_text(enum milestone_kind kind)
@@ -64,6 +78,7 @@ static void note_share(void *context, const struct credited_share *credited)
         .script = credited->payout_script,
         .weight = credited->weight,
         .fee = credited->fee,
+        .time = credited->time < link->time ? credited->time : link->time,
         .is_credited = credited->is_credited,
         .is_block = credited->is_block,
     };

@@ -4,7 +4,7 @@
 //
 // The module counts the best chain link by link, in short steps. After a reorganisation it returns
 // to an older state and counts again from there. That state is also in the store, so the counts
-// survive restarts, pruning and a replacement of the chain. The only times are those of links.
+// survive restarts, pruning and a replacement of the chain. A share counts at its own time.
 #ifndef SHOAL_NODE_BOOKS_STANDINGS_STANDINGS_H
 #define SHOAL_NODE_BOOKS_STANDINGS_STANDINGS_H
 
@@ -32,6 +32,8 @@ void standings_free(struct standings *standings);
 // otherwise), but not from an event of the chain. While the node catches up, it saves only to stay
 // ahead of pruning. A pending read ends the step; the next call continues at the same link.
 bool standings_follow(struct standings *standings, bool is_catching_up);
+// Lets the periods of rankings move on while the pool makes no links.
+void standings_set_clock(struct standings *standings, int64_t now_s);
 
 enum standings_kind {
     STANDINGS_HASHRATE, // by credited work
@@ -55,7 +57,7 @@ struct standings_view {
     bool is_known;       // false: nothing was counted yet; the other fields are unset
     uint32_t height;     // of the last link counted
     struct hash256 id;   // id of this link
-    uint32_t time;       // time of this link, where every period ends
+    uint32_t time;       // time of this link
     uint32_t since;      // the first link counted
     uint32_t since_time; // time of the link before it
     struct standings_round round;
@@ -79,7 +81,7 @@ struct standings_entry {
     // Within all counted links:
     uint32_t streak_days; // current streak; 0 if it has ended
     uint32_t streak_longest_days;
-    uint32_t first_at; // time of the first link with a credited share; 0: none
+    uint32_t first_at; // time of the earliest credited share; 0: none
     uint32_t last_at;
 };
 
@@ -110,7 +112,7 @@ struct standings_pace {
     double work;
     uint64_t shares;
     uint32_t since;   // start of the period
-    uint32_t last_at; // time of the last link with a share of the address
+    uint32_t last_at; // time of the latest credited share of the address
 };
 struct standings_pace standings_pace(const struct standings *standings,
                                      const struct script *script);

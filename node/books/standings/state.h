@@ -43,6 +43,7 @@ struct counted_share {
     struct team team;
     struct u256 weight;
     struct u256 fee;
+    uint32_t time; // its own, but not later than that of its link
     bool is_credited;
     bool is_block;
 };
@@ -121,5 +122,7 @@ void saved_step(struct saved_states *saved, const struct standings_state *state)
 
 // standings.c
 const struct standings_state *standings_state(const struct standings *standings);
+// The time at which the periods of rankings end.
+uint32_t standings_present(const struct standings *standings);
 
 #endif

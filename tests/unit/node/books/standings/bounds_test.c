@@ -48,6 +48,7 @@ static struct counted_share share_of(struct test *test, uint32_t miner)
         .script = maker_script(miner),
         .team = team_number(miner),
         .weight = u256_from_u64(1000 + miner),
+        .time = FIRST_TIME + 30 * (test->height + 1),
         .is_credited = true,
     };
     env_random_bytes(&test->env, share.id.bytes, sizeof(share.id.bytes));

@@ -45,7 +45,7 @@ static struct naive_credit *read_share(struct naive *naive, const struct sharech
     assert_true(sharechain_share(chain, id, &view));
     struct naive_credit *credit = append(naive);
     credit->height = link->height;
-    credit->time = link->time;
+    credit->time = share.info.time < link->time ? share.info.time : link->time;
     credit->id = *id;
     credit->script = share.info.payout_script;
     read_team(share.info.node_tag, credit->team);
@@ -135,7 +135,7 @@ static void fill_streaks(const struct naive *naive, struct standings_entry *entr
     for (size_t i = 0; i < naive->count; i++) {
         const struct naive_credit *credit = &naive->credits[i];
         uint32_t day = credit->time / 86400;
-        if (credit->is_fee || day == last || !is_of(credit, entry))
+        if (credit->is_fee || day <= last || !is_of(credit, entry))
             continue;
         run = day == last + 1 ? run + 1 : 1;
         last = day;
@@ -154,9 +154,9 @@ static void fill(const struct naive *naive, enum standings_period period,
         const struct naive_credit *credit = &naive->credits[i];
         if (!is_of(credit, entry))
             continue;
-        if (!credit->is_fee && entry->first_at == 0)
+        if (!credit->is_fee && (entry->first_at == 0 || credit->time < entry->first_at))
             entry->first_at = credit->time;
-        if (!credit->is_fee)
+        if (!credit->is_fee && credit->time > entry->last_at)
             entry->last_at = credit->time;
         if (credit->time < start)
             continue;
