@@ -1,5 +1,5 @@
 // The documents "statement" and "statement_csv": the work of each worker of an address in a period,
-// and its part of a given sum. A large statement takes several turns: it passes through the stages
+// and its part of a sum. A large statement takes several turns: it passes through the stages
 // in their order, and an attempt ends once it has handled ROWS_AT_ONCE rows.
 #include <inttypes.h>
 #include <stdio.h>
@@ -9,17 +9,19 @@
 #include "node/api/documents/parts.h"
 #include "node/books/credited_days.h"
 #include "node/books/payments/coverage.h"
+#include "node/books/payments/payment_walk.h"
 #include "node/books/payments/statement.h"
 #include "node/base/text/calendar.h"
 #include "node/base/text/units.h"
 #include "node/view/node/node.h"
 
 #define DECIMALS_MAX 8
+#define DAY_S        INT64_C(86400)
 #define MILLION      1000000
 #define ROWS_AT_ONCE 2048
 #define READ_AT_ONCE 16384 // workers per read of one day's work
 
-enum statement_stage { UNBEGUN, READING, GROUPING, DIVIDING, WRITING };
+enum statement_stage { UNBEGUN, READING, SUMMING, GROUPING, DIVIDING, WRITING };
 
 struct statement {
     struct script script;
@@ -39,7 +41,9 @@ struct statement {
     struct work_list list;    // workers of the day that was read last
     bool is_within_day;       // `list` has only the first workers of that day so far
     double counted;           // shares that the method counts, summed over all rows
-    struct buffer text;       // the rows written so far
+    struct payment_walk walk; // over the payments that make up a sum that was not given
+    uint64_t paid_sats;
+    struct buffer text; // the rows written so far
     size_t written;
 };
 
@@ -221,6 +225,43 @@ static bool read_work(const struct books *books, struct document_call *call,
     return is_read;
 }
 
+// A fixed price needs no sum.
+static bool divides_payments(const struct document_call *call, const struct statement *statement)
+{
+    return statement->method != STATEMENT_FIXED && !document_value(call, "sum")->is_given;
+}
+
+static void begin_payments(struct statement *statement)
+{
+    statement->walk = (struct payment_walk){.coin = COIN_OWN,
+                                            .since_s = statement->first_day * DAY_S,
+                                            .end_s = (statement->last_day + 1) * DAY_S,
+                                            .omits_txids = true};
+    payment_walk_resume_script(&statement->walk, &statement->script, nullptr);
+}
+
+// Sets the sum to what the address was paid in the period, rounded down. True once that is known.
+static bool sum_payments(struct store *store, struct document_call *call,
+                         struct statement *statement)
+{
+    while (!statement->walk.is_done && statement->effort < ROWS_AT_ONCE) {
+        struct payment_walk walk = statement->walk;
+        struct payment_page page;
+        bool is_late = payment_walk_read(store, &walk, &page) == FOUND_LATER;
+        for (size_t i = 0; !is_late && i < page.payments.count; i++)
+            statement->paid_sats += page.payments.items[i].amount_sats;
+        payment_page_clear(&page);
+        if (is_late)
+            return document_found(call, FOUND_LATER);
+        statement->walk = walk;
+        statement->effort += PAYMENT_WALK_PAGE_MAX;
+    }
+    statement->sum = (int64_t)statement->paid_sats;
+    for (int i = statement->decimals; i < DECIMALS_MAX; i++)
+        statement->sum /= 10;
+    return statement->walk.is_done;
+}
+
 static void divide(struct statement *statement)
 {
     for (size_t i = 0; i < statement->count; i++)
@@ -260,9 +301,12 @@ static bool run_stage(const struct document_sources *sources, struct document_ca
             !read_method(call, statement) || !read_days(sources, call, statement))
             return false;
         statement->day = statement->charged_day = statement->last_day;
+        begin_payments(statement);
         return true;
     case READING:
         return may_read(sources, call, statement) && read_work(sources->books, call, statement);
+    case SUMMING:
+        return !divides_payments(call, statement) || sum_payments(sources->store, call, statement);
     case GROUPING:
         work_list_clear(&statement->list);
         statement->effort += statement->count;
@@ -429,7 +473,8 @@ static const struct api_parameter statement_csv_parameters[] = {
     {PARAMETER_UNTIL},
     {"method", API_WORD, .words = STATEMENT_METHODS, .meaning = "How the sum is divided."},
     {"sum", API_NAME, .min = 1, .max = 23,
-     .meaning = "Sum to divide, such as 1234.50, in any currency."},
+     .meaning = "Sum to divide, such as 1234.50, in any currency. Default, except for the method "
+                "fixed: the address's recorded payments of the period in the pool's own coin."},
     {"decimals", API_NUMBER, .max = 8, .number = 8,
      .meaning = "Decimals of the amounts: 8 for coins."},
     {"price", API_NAME, .min = 1, .max = 23,

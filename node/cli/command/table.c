@@ -213,12 +213,14 @@ const struct command command_table[] = {
                  "shoal payouts --csv --zone Europe/London --price 90\n",
      .keys = COMMAND_KEYS_DATA, .options = command_payouts_options, .run = command_payouts},
     {"statement", COMMAND_GROUP_ASK, "ADDRESS", "divide income among the workers of an address",
-     .description = "For sites that mine for several owners under one address. The default period "
-                    "is the current month. " ADDRESS_HELP
-                    "\n\n  proportional  The sum is divided in proportion to the work in the "
-                    "period.\n  pplns         Only the last N shares of the period count.\n  fixed "
-                    "        Each share earns a fixed price; the site keeps the rest.\n\nThe "
-                    "amounts add up to the sum exactly. Work is kept for three years, per UTC day.",
+     .description =
+         "For sites that mine for several owners under one address. The default period "
+         "is the current month. Without --sum, it divides what the address was paid in "
+         "the period, in the pool's own coin, except with the method fixed. " ADDRESS_HELP
+         "\n\n  proportional  The sum is divided in proportion to the work in the "
+         "period.\n  pplns         Only the last N shares of the period count.\n  fixed "
+         "        Each share earns a fixed price; the site keeps the rest.\n\nThe "
+         "amounts add up to the sum exactly. Work is kept for three years, per UTC day.",
      .examples = "# Divide this month's 0.063 coins among groups of workers\n"
                  "shoal statement ADDRESS --sum 0.063 --groups\n",
      .keys = COMMAND_KEYS_DATA, .options = command_statement_options, .run = command_statement},
