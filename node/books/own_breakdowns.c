@@ -12,6 +12,7 @@
 #define ROUND_MS      10000
 #define REPEAT_MS     (INT64_C(6) * 3600 * 1000)
 #define LISTED_MAX    65536 // more blocks than a share-chain has
+#define NEWEST_MAX    12    // whole breakdowns in memory, of BREAKDOWN_SAVED_MAX lines at most
 #define PAIRS_AT_ONCE 64    // reads
 
 struct script_list {
@@ -31,6 +32,11 @@ struct breakdown_round {
     size_t paired; // payout scripts whose auxiliary ones have been read
 };
 
+struct newest_block {
+    struct hash256 id; // zero: the place is free
+    struct breakdown whole;
+};
+
 struct own_breakdowns {
     const struct sharechain *chain;
     struct store *store;
@@ -39,6 +45,7 @@ struct own_breakdowns {
     struct mono_time round_at, repeat_at;
     uint32_t root_height; // at the last round
     struct breakdown_round round;
+    struct newest_block newest[NEWEST_MAX];
 };
 
 struct own_breakdowns *own_breakdowns_new(const struct env *env, const struct sharechain *chain,
@@ -65,6 +72,8 @@ void own_breakdowns_free(struct own_breakdowns *book)
     if (book == nullptr)
         return;
     end_round(&book->round);
+    for (size_t i = 0; i < NEWEST_MAX; i++)
+        breakdown_clear(&book->newest[i].whole);
     hash_set_clear(&book->listed);
     free(book);
 }
@@ -169,6 +178,36 @@ static void keep_own_lines(struct breakdown *whole, const struct breakdown *save
     whole->lines_count = kept;
 }
 
+const struct breakdown *own_breakdowns_newest(const struct own_breakdowns *book,
+                                              const struct hash256 *block)
+{
+    for (size_t i = 0; i < NEWEST_MAX; i++) {
+        if (hash_equal(&book->newest[i].id, block))
+            return &book->newest[i].whole;
+    }
+    return nullptr;
+}
+
+// Keeps a copy in the place of the lowest block, unless that is higher.
+static void keep_newest(struct own_breakdowns *book, const struct hash256 *id,
+                        const struct breakdown *whole)
+{
+    struct newest_block *lowest = book->newest;
+    for (size_t i = 1; i < NEWEST_MAX; i++) {
+        if (book->newest[i].whole.height < lowest->whole.height)
+            lowest = &book->newest[i];
+    }
+    if (whole->coin != COIN_OWN || whole->lines_count > BREAKDOWN_SAVED_MAX ||
+        whole->height < lowest->whole.height || own_breakdowns_newest(book, id) != nullptr)
+        return;
+    breakdown_clear(&lowest->whole);
+    *lowest = (struct newest_block){*id, *whole};
+    lowest->whole.lines =
+        whole->lines_count == 0
+            ? nullptr
+            : memory_copy(whole->lines, whole->lines_count * sizeof(*whole->lines));
+}
+
 static enum tally_result save_block(struct own_breakdowns *book, struct due_block *block)
 {
     const struct script_list *own = book->round.own;
@@ -179,6 +218,7 @@ static enum tally_result save_block(struct own_breakdowns *book, struct due_bloc
     enum tally_result result =
         breakdown_tally_step(&block->tally, book->chain, TALLY_STEP_CREDITS, &made);
     if (result == TALLY_DONE) {
+        keep_newest(book, &block->id, &made);
         keep_own_lines(&made, &saved, &own[made.coin]);
         if (made.lines_count > saved.lines_count ||
             (found == FOUND_NO && has_script(&own[COIN_OWN], &made.finder)))

@@ -5,6 +5,7 @@
 
 #include "node/books/miners/miner_book.h"
 #include "node/books/payments/ledger.h"
+#include "sharechain/chain/breakdown.h"
 
 struct own_breakdowns;
 
@@ -16,5 +17,9 @@ void own_breakdowns_free(struct own_breakdowns *book); // nullptr is allowed
 // new. True if the next call should follow soon.
 bool own_breakdowns_follow(struct own_breakdowns *book, const struct ledger *ledger,
                            struct now now);
+// The breakdown of one of the highest blocks of the pool's own coin, with the lines of all
+// addresses; nullptr if it is not in memory. It is valid until the next own_breakdowns_follow.
+const struct breakdown *own_breakdowns_newest(const struct own_breakdowns *book,
+                                              const struct hash256 *block);
 
 #endif

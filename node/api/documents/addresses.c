@@ -5,6 +5,7 @@
 #include "node/notify/notify.h"
 #include "node/api/documents/parts.h"
 #include "node/view/money/earnings.h"
+#include "node/view/money/outcomes.h"
 #include "node/view/miners/workers.h"
 
 static const struct column address_row_columns[] = {
@@ -87,6 +88,7 @@ struct address_page {
     struct view_outlook outlook;
     struct view_earnings earnings;
     struct view_aux_earnings aux;
+    struct view_outcomes recent;
     char notifications_url[600];
 };
 
@@ -117,13 +119,43 @@ static const struct column credited_columns[] = {
            "An hour or two ago, or up to a week for fewer than 100 shares; null: no share.",
            .null = IF_ZERO),
     COLUMN("last_share_at", view_credited, pace.last_at, TIME,
-           "When a link last credited a share of it; null: never.", .null = IF_ZERO),
+           "Time of its newest credited share; null: none.", .null = IF_ZERO),
     COLUMN("is_mining", view_credited, is_mining, BOOL,
            "False if that is longer ago than bad luck explains."),
     COLUMN("is_elsewhere", view_credited, is_elsewhere, BOOL,
-           "True if it is mining, and the miners of this node do not explain its work."),
+           "True if this node has peers, and its own miners do not explain that work."),
 };
 static const struct schema credited_schema = SCHEMA(view_credited, credited_columns);
+
+static const struct column outcome_columns[] = {
+    COLUMN("id", view_outcome, id, BLOCK_ID, nullptr),
+    COLUMN("height", view_outcome, height, COUNT, nullptr, .head = "height"),
+    COLUMN("found_at", view_outcome, time_s, TIME, "Time of the block.", .head = "found"),
+    COLUMN("outcome", view_outcome, outcome, TEXT,
+           "Why it paid the address or not; unknown: the node has no record of that.",
+           .words = VIEW_OUTCOME_WORDS),
+    COLUMN("text", view_outcome, text, TEXT, "The same for people."),
+    COLUMN("chance", view_outcome, chance, ESTIMATE, "Its chance in the draw; null: no draw.",
+           .null = IF_UNSET),
+    COLUMN("due_sats", view_outcome, due_sats, SATS, "Worth of its work; null: not known.",
+           .null = UNLESS(view_outcome, has_due), .head = "due COIN"),
+    COLUMN("amount_sats", view_outcome, amount_sats, SATS, "Its payout.", .head = "paid COIN"),
+};
+static const struct schema outcome_schema = SCHEMA(view_outcome, outcome_columns);
+
+static void put_outcomes(struct sink *sink, const void *parent)
+{
+    const struct view_outcomes *outcomes = parent;
+    for (size_t i = 0; i < outcomes->count; i++)
+        SINK_PUT(sink, &outcomes->blocks[i]);
+}
+
+static const struct column outcomes_columns[] = {
+    COLUMN("due_sats", view_outcomes, due_sats, SATS, "Sum of the known due amounts."),
+    COLUMN("amount_sats", view_outcomes, amount_sats, SATS, "What those blocks paid."),
+    LIST("blocks", put_outcomes, outcome_schema, "The newest first."),
+};
+static const struct schema outcomes_schema = SCHEMA(view_outcomes, outcomes_columns);
 
 static void put_worker(void *sink, const struct view_worker *worker)
 {
@@ -147,6 +179,10 @@ static void put_paid(struct sink *sink, const void *parent)
 
 static const struct column address_columns[] = {
     INLINE(address_page, miner.book.payout, document_payee_schema),
+    COLUMN("state", address_page, outlook.state, TEXT,
+           "What it does. alone: the node makes it mine solo; elsewhere: only the share-chain has "
+           "recent work of it; idle: it has stopped here; absent: it never mined here.",
+           .words = VIEW_DOING_WORDS),
     COLUMN("is_known_here", address_page, miner.is_known, BOOL,
            "False if the address never mined here; the pool may still credit it."),
     COLUMN("is_guest", address_page, miner.book.is_guest, BOOL,
@@ -167,10 +203,15 @@ static const struct column address_columns[] = {
     NESTED("pending", address_page, outlook.weights, pending_schema,
            "Work that counts in the pool but is not in the paying window yet."),
     GROUP("window", address_page, window_schema, "Work that the next block pays for."),
+    COLUMN("credit_part", address_page, outlook.credit_part, ESTIMATE,
+           "As `window.part`, but of the newest window while this node's jobs share no payout."),
     COLUMN("expected_sats", address_page, outlook.expected_sats, SATS,
            "Average payout of the next block, by its part or by its chance to find the block."),
     COLUMN("next_block_sats", address_page, outlook.drawn_sats, SATS,
            "Payout of the next block as it is drawn now; 0: none."),
+    COLUMN("own_block_sats", address_page, outlook.own_sats, SATS,
+           "The same if its own workers find the block; null: none has a job of this node.",
+           .null = UNLESS(address_page, outlook.can_find)),
     COLUMN("is_exact", address_page, outlook.is_exact, BOOL,
            "True: paid exactly by each block; false: drawn by chance; null: neither yet.",
            .null = UNLESS(address_page, outlook.is_decided)),
@@ -184,6 +225,8 @@ static const struct column address_columns[] = {
            .omit = UNLESS(address_page, earnings.odds.has_aux)),
     LIST("paid", put_paid, document_payment_schema,
          "Payouts of past blocks, the newest first, 100 at most."),
+    NESTED("recent", address_page, recent, outcomes_schema,
+           "What the pool's last ten blocks of its own coin paid it, and why."),
     COLUMN("notifications_url", address_page, notifications_url, TEXT,
            "Topic of ntfy with the notifications of this address; null: the operator offers none.",
            .null = IF_ZERO),
@@ -220,6 +263,7 @@ static void put_address(const struct document_sources *sources, struct document_
     if (sources->pool->aux_chain != nullptr)
         view_aux_earnings_init(&page.aux, sources->view, &page.miner.book, &state->aux_miners);
     page.earnings = view_earnings(sources->view, &page.miner.book, page.aux.part);
+    view_outcomes(sources->view, &payout, &page.recent);
     page.aux.payment = page.earnings.odds.aux_payment;
     if (sources->notify == nullptr ||
         !notify_owner_url(sources->notify, &payout, page.notifications_url))

@@ -55,6 +55,13 @@ static bool exceeds(const struct standings_pace *pace, double hashes)
     return (double)pace->shares > expected + EXCESS_DEVIATIONS * sqrt(expected) + EXCESS_SHARES;
 }
 
+// A node that is alone gets no shares of other nodes, so it cannot tell who still mines there.
+static bool sees_other_nodes(const struct view *view)
+{
+    const struct mint *mint = view->mining->work.mint;
+    return swarm_has_peers(view->mining->swarm) && (mint == nullptr || !mint->is_alone);
+}
+
 struct view_credited view_credited(const struct view *view, const struct miner_view *miner,
                                    double pool_part)
 {
@@ -63,7 +70,7 @@ struct view_credited view_credited(const struct view *view, const struct miner_v
     const struct standings_pace *pace = &credited.pace;
     credited.is_mining = is_mining(pace, wall_seconds(view_now(view).wall));
     credited.is_elsewhere =
-        credited.is_mining &&
+        credited.is_mining && sees_other_nodes(view) &&
         (pace->last_at > wall_seconds(miner->figures.share_at) + CREDIT_DELAY_S ||
          exceeds(pace, pool_part * hashes_here(view, &miner->payout, pace->since)));
     return credited;

@@ -3,19 +3,12 @@
 #include "node/coin/pow/target.h"
 #include "node/coin/test_networks.h"
 #include "node/view/work/chain.h"
-#include "node/view/work/choice.h"
 #include "node/view/work/hashrate.h"
 #include "node/view/work/work.h"
 #include "node/view/state.h"
 
 #define GAIN_MIN      1.1 // a smaller gain by a pool is within the noise of the hashrates
 #define ADDRESSES_MAX 16  // looked up for a status, which bounds its cost at a large site
-
-#define NOT_COUNTED(blocks)                                                                        \
-    "Work of this address is recorded, and counts after about " blocks " blocks of the coin."
-#define BY_LOT(verb)                                                                               \
-    "This part is too small for a payout from every block, so payouts are drawn by lot. On "       \
-    "average they equal the part. The next block " verb " this address."
 
 // The block that miners work on.
 static struct odds_block mined_block(const struct view *view, enum coin coin)
@@ -38,17 +31,6 @@ double view_network_difficulty(const struct view *view)
         !target_expand(view_usual_bits(view, &mint->prev, mint->header_bits), &target))
         return 0;
     return target_to_difficulty(&target, pow_algorithm(view->pool->chain->pow));
-}
-
-// The part of an address in the pool's hashrate.
-static double hashrate_part(const struct view *view, const struct script *script)
-{
-    struct now now = view_now(view);
-    struct miner_view miner;
-    if (!miner_book_find(view->books->miner_book, script, now, &miner))
-        return 0;
-    double own = miner.figures.hashrates[RATE_10M] * view_parts(view, script, RATE_10M).pool;
-    return own > 0 ? own / fmax(own, view_forecast_hashrate(view, COIN_OWN)) : 0;
 }
 
 double view_sats_per_day(const struct view *view, enum coin coin, double hashrate)
@@ -108,98 +90,6 @@ struct view_prices view_prices(const struct view *view)
     };
 }
 
-// The part of the address in the window that ends with this link; NaN if that is empty.
-static double window_part(const struct view *view, const struct script *script,
-                          struct hash256 epoch, struct script_weights *weights)
-{
-    struct window_view window = {.epoch = epoch};
-    sharechain_window(view->core->sharechain, &epoch, &window);
-    sharechain_script_weights(view->core->sharechain, script, &epoch, weights);
-    return u256_to_double(&weights->window) / u256_to_double(&window.sum);
-}
-
-// The window of the next shared payout. Without a job that has one, the newest is the best guess.
-static struct hash256 next_epoch(const struct view *view)
-{
-    const struct mint *mint = view->mining->work.mint;
-    return mint == nullptr || mint->is_solo ? sharechain_tip(view->core->sharechain).id
-                                            : view_epoch(view);
-}
-
-static double next_part(const struct view *view, const struct script *script)
-{
-    struct script_weights weights;
-    return window_part(view, script, next_epoch(view), &weights);
-}
-
-static struct view_outlook make_outlook(const struct view *view, const struct script *script,
-                                        double part, bool is_pending)
-{
-    const struct mint *mint = view->mining->work.mint;
-    if (mint == nullptr)
-        return (struct view_outlook){
-            .explanation =
-                "No work yet: the node waits for a block template, or is still syncing."};
-    double value = (double)mint->coinbase_value;
-    struct view_outlook outlook = {.expected_sats = (uint64_t)(part * value)};
-    if (mint->is_alone) {
-        outlook.explanation =
-            "Miners mine solo for now: a block found here pays only the miner that finds it.";
-        return outlook;
-    }
-    if (mint->is_solo) {
-        double chance = next_part(view, script); // to find the block
-        outlook.expected_sats =
-            (uint64_t)((isnan(chance) ? hashrate_part(view, script) : chance) * value);
-        outlook.explanation =
-            mint->is_detached
-                ? "The pool records no work at the moment: a block pays only the miner that finds "
-                  "it."
-                : "Shared payouts have not started: a block pays only the miner that finds it.";
-        return outlook;
-    }
-    struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
-    size_t count = mint_outputs(mint, COIN_OWN, nullptr, outputs), index = 0;
-    while (index < count && !script_equal(&outputs[index].script, script))
-        index++;
-    bool is_paid = index < count;
-    outlook.drawn_sats = is_paid ? outputs[index].amount : 0;
-    outlook.is_exact = is_paid && index < payout_plan_exact(mint->plan);
-    outlook.is_decided = part > 0;
-    struct view_parts parts = view_parts(view, script, RATE_1H);
-    if (part <= 0 && parts.foreign >= 1)
-        outlook.explanation =
-            "All work of this address goes to a fall-back pool, which pays for it.";
-    else if (part <= 0 && parts.solo >= 1)
-        outlook.explanation = "All miners of this address mine solo: only a block that they find "
-                              "pays it, and pays it alone.";
-    else if (part <= 0 && !is_pending)
-        outlook.explanation = "This address has no recent recorded share, so the pool's blocks do "
-                              "not pay it. A small miner can need hours or days to find one.";
-    else if (part <= 0)
-        outlook.explanation =
-            view_blocks_per_level(view) > 1 ? NOT_COUNTED("sixty") : NOT_COUNTED("six");
-    else if (outlook.is_exact)
-        outlook.explanation = "Every block of the pool pays exactly this part.";
-    else
-        outlook.explanation = is_paid ? BY_LOT("pays") : BY_LOT("does not pay");
-    return outlook;
-}
-
-struct view_outlook view_outlook(const struct view *view, const struct script *payout)
-{
-    struct script_weights weights;
-    double part = fmax(window_part(view, payout, view_epoch(view), &weights), 0);
-    bool is_pending = weights.loose_count > 0 || !u256_is_zero(&weights.credited_after);
-    struct view_outlook outlook = make_outlook(view, payout, part, is_pending);
-    if (view->mining->work.mint != nullptr && view_choice_is_elsewhere(view, COIN_OWN))
-        outlook.explanation = "Miners here do not work for this pool now. Blocks that other nodes "
-                              "find still pay for recorded work.";
-    outlook.weights = weights;
-    outlook.part = part;
-    return outlook;
-}
-
 static void add_payee(void *context, const struct script *, const struct u256 *weight)
 {
     odds_add_payee(context, u256_to_double(weight));
@@ -210,7 +100,7 @@ static void read_pools(const struct view *view, bool is_recorded,
                        struct odds_pool pools[COINS_COUNT])
 {
     const struct mint *mint = view->mining->work.mint;
-    const struct hash256 epoch = next_epoch(view);
+    const struct hash256 epoch = view_next_epoch(view);
     // A node that is alone records no work, so no block of other miners will pay for it.
     bool is_alone = mint != nullptr ? mint->is_alone : !swarm_has_peers(view->mining->swarm);
     if (is_alone && is_recorded) { // Blocks of the other nodes pay, whatever the jobs here were.
@@ -295,7 +185,7 @@ static void add_rates(struct address_rates *rates, const struct miner_view *mine
     struct view_parts parts = view_parts(rates->view, &miner->payout, RATE_1H);
     double all = miner->figures.hashrates[RATE_1H], recent = miner->figures.hashrates[RATE_10M];
     rates->shared.hashrate += all * parts.pool;
-    rates->shared.part += fmax(next_part(rates->view, &miner->payout), 0);
+    rates->shared.part += view_credit_part(rates->view, &miner->payout);
     // After a pause, the hour's average is too low.
     rates->shared.ceiling += (recent > ODDS_TREND_MIN * all ? recent : all) * parts.pool;
     rates->solo += all * parts.solo;
@@ -378,18 +268,14 @@ struct view_income view_income(const struct view *view)
 // The node measures its own miners by many small shares, so the few credited ones are the better
 // source only if the address also mines elsewhere.
 static struct address_rates read_rates(const struct view *view, const struct miner_view *miner,
-                                       struct view_credited *credited)
+                                       const struct view_credited *credited)
 {
     struct address_rates rates = {.view = view};
-    struct odds_miner *shared = &rates.shared;
     add_rates(&rates, miner);
-    // Hashes that go to a fall-back pool now may have been this pool's a moment ago.
-    *credited = view_credited(view, miner, 1 - view_parts(view, &miner->payout, RATE_1H).solo);
     if (credited->is_elsewhere)
-        shared->hashrate = fmax(shared->hashrate, credited->pace.hashrate);
-    // A stopped miner is paid for its recorded work.
-    if (shared->hashrate == 0 || (miner->connections == 0 && !credited->is_elsewhere))
-        shared->ceiling = HUGE_VAL;
+        rates.shared.hashrate = fmax(rates.shared.hashrate, credited->pace.hashrate);
+    if (rates.shared.hashrate == 0)
+        rates.shared.ceiling = HUGE_VAL;
     return rates;
 }
 
@@ -412,7 +298,8 @@ static struct view_solo make_solo(const struct view *view, double hashrate, doub
 struct view_earnings view_earnings(const struct view *view, const struct miner_view *miner,
                                    double aux_window)
 {
-    struct view_credited credited;
+    const struct view_occupation occupation = view_occupation(view, miner);
+    const struct view_credited credited = occupation.credited;
     struct odds_pool pools[COINS_COUNT];
     struct address_rates rates = read_rates(view, miner, &credited);
     read_pools(view, false, pools);
@@ -434,10 +321,12 @@ struct view_earnings view_earnings(const struct view *view, const struct miner_v
     };
     if (earnings.has_solo)
         earnings.solo = make_solo(view, rates.solo, rates.aux_solo);
-    // Without jobs, the last hour's hashrate would predict a payment for work that is not done.
-    if (view->mining->work.plan.jobs == WORK_JOBS_NONE && !credited.is_elsewhere) {
+    // The last hour's hashrate must not predict a payment for work that is not done.
+    bool has_jobs = view->mining->work.plan.jobs != WORK_JOBS_NONE;
+    if (!occupation.has_forecast) {
         const struct odds_miner stopped = {.part = rates.shared.part, .ceiling = HUGE_VAL};
-        read_pools(view, true, pools);
+        if (!has_jobs)
+            read_pools(view, true, pools);
         odds = make_odds(pools, stopped, aux_part, aux_window);
         earnings.odds.payment = odds.payment;
         earnings.odds.aux_payment = odds.aux_payment;

@@ -3,9 +3,8 @@
 #define SHOAL_NODE_VIEW_MONEY_EARNINGS_H
 
 #include "node/books/miners/miner_book.h"
-#include "node/view/money/credited.h"
 #include "node/view/money/odds.h"
-#include "sharechain/sharechain.h"
+#include "node/view/money/outlook.h"
 
 // Usual difficulty of the block being mined, on the scale of shares; 0 without work.
 double view_network_difficulty(const struct view *view);
@@ -45,18 +44,6 @@ struct view_prices {
     const char *currency;
 };
 struct view_prices view_prices(const struct view *view);
-
-// How the next block pays an address: exactly, or by lot (docs/protocol/protocol.md, section 8).
-struct view_outlook {
-    struct script_weights weights;
-    double part;     // of the work in the paying window
-    bool is_decided; // the block has a list of payees that includes the address
-    bool is_exact;
-    uint64_t drawn_sats; // payout from the next block; 0 for none
-    uint64_t expected_sats;
-    const char *explanation;
-};
-struct view_outlook view_outlook(const struct view *view, const struct script *payout);
 
 // The chances of the miners of an address that mine solo.
 struct view_solo {

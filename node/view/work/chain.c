@@ -191,11 +191,17 @@ struct view_maturity view_maturity(const struct view *view, const struct ledger_
 struct hash256 view_epoch(const struct view *view)
 {
     const struct mint *mint = view->mining->work.mint;
-    struct link_view link;
-    bool is_found =
-        mint != nullptr && sharechain_link(view->core->sharechain, &mint->info.anchor, &link);
-    while (is_found && link.height > 0 &&
-           levels_above(mint_prev_level(mint), link.tip_level) < EPOCH_LEVELS) {
+    if (mint == nullptr)
+        return view->pool->id;
+    // Without jobs the mint is not renewed, while the blocks of other nodes move on.
+    bool is_served = view->mining->work.plan.jobs != WORK_JOBS_NONE;
+    const struct sharechain *chain = view->core->sharechain;
+    const struct level level =
+        is_served ? mint_prev_level(mint)
+                  : header_level(header_chain_best(sharechain_headers(view->core->sharechain)));
+    struct link_view link = sharechain_tip(chain);
+    bool is_found = !is_served || sharechain_link(chain, &mint->info.anchor, &link);
+    while (is_found && link.height > 0 && levels_above(level, link.tip_level) < EPOCH_LEVELS) {
         struct hash256 anchor = link.anchor;
         is_found = sharechain_link(view->core->sharechain, &anchor, &link);
     }

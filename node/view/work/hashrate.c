@@ -9,8 +9,8 @@ struct view_parts view_parts(const struct view *view, const struct script *payou
         miner_book_parts(view->books->miner_book, payout, span, view_now(view));
     // Another node of this pool credits the work as this one does.
     if (parts.foreign > 0 && upstreams_is_own_pool(feeds_upstreams(view->mining->miners.feeds)))
-        return (struct view_parts){.pool = 1 - parts.solo, .solo = parts.solo};
-    return (struct view_parts){parts.pool, parts.solo_here, parts.foreign};
+        return (struct view_parts){.pool = 1 - parts.solo, .solo = parts.solo, .is_relayed = true};
+    return (struct view_parts){parts.pool, parts.solo_here, parts.foreign, false};
 }
 
 struct view_hashrate view_hashrate(const struct view *view, const struct script *payout,

@@ -14,8 +14,9 @@
 // The sum is 1.
 struct view_parts {
     double pool;
-    double solo;    // by the miners' choice
-    double foreign; // for a fall-back pool that pays by itself
+    double solo;     // by the miners' choice
+    double foreign;  // for a fall-back pool that pays by itself
+    bool is_relayed; // the fall-back pool is another node of this pool, and gets some of the work
 };
 // The parts of the average over this span. payout: nullptr for all addresses.
 struct view_parts view_parts(const struct view *view, const struct script *payout,

@@ -1,6 +1,6 @@
 // The card of the Payments tab that tells what an address can expect next, and why.
 import { make, setText } from '../widgets/dom.js';
-import { blocksWords, earningFigures, earningNote, isAtFallBack } from '../figures/earnings.js';
+import { blocksWords, earningFigures, earningNote } from '../figures/earnings.js';
 import { fillFigures, isPaid, makeCard, makeFigures } from '../widgets/parts.js';
 import { setMessage } from '../widgets/remedies.js';
 import { epochWords, percent, roughly, sentence } from '../figures/units.js';
@@ -17,21 +17,21 @@ function payoutWords({ window, is_exact: isExact, explanation, earnings: { payme
 
 /** @param {Api['Address']} miner @param {Api['Status']} status @returns {string} May be empty. */
 function reasonWords(miner, { job }) {
-    const { pending, window, paid, earnings, workers_mining: mining } = miner;
+    const { state, pending, window, paid } = miner;
     if (job === null) // the last plan is outdated
-        return isAtFallBack(miner) ? '' : sentence(miner.explanation);
+        return state === 'fall_back' ? '' : sentence(miner.explanation);
     if (window.part > 0)
         return payoutWords(miner);
     if (!job.is_solo && Number(pending.credited) + pending.loose_count > 0)
         return `Your work is recorded, and counts for payouts after ${epochWords()}.`;
-    if (isAtFallBack(miner))
+    if (state === 'fall_back')
         return ''; // earningWords names the pool that pays
-    if (job.is_solo || earnings.solo !== null)
+    if (job.is_solo || state === 'solo')
         return payoutWords(miner);
     if (paid.some(isPaid))
         return 'This address has no recent work to be paid for.';
     return 'No work is recorded for this address yet.' +
-        (mining > 0 ? ' A small miner can need hours or days for that.' : '');
+        (state === 'pool' ? ' A small miner can need hours or days for that.' : '');
 }
 
 export function makeNextPayout() {

@@ -109,14 +109,8 @@ function workersWords(mining, all) {
 }
 
 /** @param {Api['Address']} miner @returns {boolean} At this node or at another one. */
-function isMining({ workers_mining: mining, credited }) {
-    return mining > 0 || credited.is_elsewhere;
-}
-
-/** @param {Api['Address']} miner @returns {boolean} Whether a fall-back pool gets all its work. */
-export function isAtFallBack({ workers_mining: mining, earnings }) {
-    return mining > 0 && earnings.split_hashrate > 0 && !(earnings.hashrate > 0) &&
-        earnings.solo === null;
+function isMining({ state }) {
+    return state !== 'idle' && state !== 'absent';
 }
 
 /**
@@ -125,15 +119,15 @@ export function isAtFallBack({ workers_mining: mining, earnings }) {
  * @returns {Sentence} Whether its workers mine.
  */
 export function stateOf(miner, now) {
-    const { is_known_here: isKnown, last_share_at: last, workers_mining: mining, workers_away: away,
+    const { state, last_share_at: last, workers_mining: mining, workers_away: away,
             workers_silent: silent, address, credited } = miner;
     const all = mining + away + silent;
     const recorded = `last recorded share ${ago(credited.last_share_at ?? 0, now)}`;
-    if (all === 0 && credited.is_elsewhere)
-        return { tone: 'ok', text: `Mining at another node; ${recorded}.` };
-    if (!isKnown && credited.last_share_at !== null)
-        return { tone: 'idle', text: `Not mining at any node of this pool: ${recorded}.` };
-    if (!isKnown)
+    if (all === 0 && state === 'elsewhere')
+        return { tone: 'ok', text: `Recent work at another node: ${recorded}.` };
+    if (state === 'absent' && credited.last_share_at !== null)
+        return { tone: 'idle', text: `Not mining here: ${recorded}.` };
+    if (state === 'absent')
         return { tone: 'idle', text: 'No miner has worked for this address at this node.' };
     const share = last === null ? 'no share yet' : `last share ${ago(last, now)}`;
     if (all === 0)
@@ -143,8 +137,10 @@ export function stateOf(miner, now) {
                  advice: ' Check the power and network of your miner.' };
     if (last === null)
         return { tone: 'idle', text: `${counted(all, 'worker')} connected; no valid share yet.` };
+    if (state === 'idle' || state === 'elsewhere')
+        return { tone: 'warn', text: `Not mining here: this node has no work; ${share}.` };
     const words = workersWords(mining, all);
-    const where = isAtFallBack(miner) ? 'at the fall-back pool' : 'here';
+    const where = state === 'fall_back' ? 'at the fall-back pool' : 'here';
     return { tone: mining < all ? 'warn' : 'ok', text: `${words} mining ${where}; ${share}.`,
              link: { words, href: `#/miners?address=${encodeURIComponent(address ?? '')}` } };
 }
@@ -155,9 +151,7 @@ export function stateOf(miner, now) {
  * @returns {Prospect[]}
  */
 function prospectsOf(miner) {
-    const { earnings, aux, window } = miner;
-    if (!isMining(miner) && !(window.part > 0))
-        return [];
+    const { earnings, aux } = miner;
     return [...(earnings.payment ? [{ ...earnings.payment, money: OWN_MONEY }] : []),
             ...(aux?.payment ? [{ ...aux.payment, money: AUX_MONEY }] : [])];
 }
@@ -278,38 +272,52 @@ function gainFigures({ times_solo: times, solo_wait_s: wait, payment }) {
 
 /**
  * @param {Api['Address']} miner
- * @param {Api['Status']} status
  * @returns {Api['Odds'] | null} Its odds while it is alone or at the fall-back pool.
  */
-function oddsApart(miner, { job }) {
-    const { earnings } = miner;
-    const isAlone = miner.workers_mining > 0 && job?.is_alone && earnings.solo === null;
-    const odds = isAtFallBack(miner) ? earnings.split : isAlone ? earnings : null;
+function oddsApart({ state, earnings }) {
+    const odds = state === 'fall_back' ? earnings.split : state === 'alone' ? earnings : null;
     return odds?.has_estimates && odds.hashrate > 0 ? odds : null;
 }
 
 /** @param {Api['Address']} miner @returns {boolean} Whether it has a wait and an income to show. */
 function hasIncome(miner) {
-    return miner.earnings.has_estimates && miner.earnings.hashrate > 0 &&
-        (miner.connections > 0 || isMeasured(miner));
+    return isMining(miner) && miner.earnings.has_estimates && miner.earnings.hashrate > 0 &&
+        (miner.state !== 'elsewhere' || isMeasured(miner));
+}
+
+/** @param {Prospect} prospect @returns {string} */
+function sourceWords(prospect) {
+    return prospect.work_part > 0.995 ? 'the whole block' : `from ${blocksWords(prospect)}`;
+}
+
+/**
+ * Credit is shown in every state. It has an amount only while the node knows a block that pays it.
+ * @param {Api['Address']} miner - With no forecast of a payment from the pool.
+ * @returns {Figure[]}
+ */
+function creditFigures(miner) {
+    const prospects = miner.state === 'alone' ? [] : prospectsOf(miner);
+    if (prospects.length > 0)
+        return [moneyFigure(prospects, isMining(miner) ? 'Payment for earlier work' : 'Size of a payment',
+                            `${sourceWords(prospects[0])}, while its recent work counts`)];
+    return !(miner.credit_part > 0) ? [] : [{
+        label: 'Credit in the pool', value: percent(miner.credit_part),
+        note: 'of its recent recorded work' }];
 }
 
 /** @param {Api['Address']} miner @param {Api['Status']} status @returns {Figure[]} */
 function expectedFigures(miner, status) {
-    const { earnings } = miner;
-    const [prospects, apart] = [prospectsOf(miner), oddsApart(miner, status)];
+    const { state, earnings } = miner;
+    const [prospects, apart] = [prospectsOf(miner), oddsApart(miner)];
     if (apart !== null)
-        return oddsFigures(status, apart);
-    if (miner.workers_mining > 0 && earnings.solo !== null && !(earnings.hashrate > 0))
-        return soloFigures(earnings.solo, soloWaitNote(earnings));
-    if (prospects.length === 0)
-        return [];
-    const blocks = prospects[0].work_part > 0.995 ? 'the whole block' :
-        `from ${blocksWords(prospects[0])}`;
-    if (!isMining(miner))
-        return [moneyFigure(prospects, 'Size of a payment', `${blocks}, while its recent work counts`)];
+        return [...oddsFigures(status, apart), ...creditFigures(miner)];
+    if (state === 'solo' && earnings.solo !== null)
+        return [...soloFigures(earnings.solo, soloWaitNote(earnings)), ...creditFigures(miner)];
+    if (prospects.length === 0 || !['pool', 'alone', 'elsewhere'].includes(state))
+        return creditFigures(miner);
     if (!hasIncome(miner))
-        return [moneyFigure(prospects, 'Next payment', blocks)];
+        return [moneyFigure(prospects, 'Next payment', sourceWords(prospects[0])),
+                ...(state === 'alone' ? creditFigures(miner) : [])];
     const [note, gain] = [waitNote(prospects), gainFigures(earnings)];
     if (soonest(prospects).wait_s > RARE_S)
         return [moneyFigure(prospects, 'Size of a payment', note), chanceFigure(soonest(prospects)),
@@ -366,10 +374,10 @@ function soloWords({ solo, hashrate: shared }) {
 function splitWords(miner) {
     const { split_hashrate: there, split, hashrate: shared, solo } = miner.earnings;
     const sats = split?.has_estimates && split.sats_per_day;
-    if (isAtFallBack(miner))
+    if (miner.state === 'fall_back')
         return 'Your fall-back pool gets all your work, and pays for it itself.';
     const here = hashrate(shared + (solo?.hashrate ?? 0));
-    return !isMining(miner) || !(there > 0) ? '' : `Income and odds count only the ${here} mined ` +
+    return !(there > 0) ? '' : `Income and odds count only the ${here} mined ` +
         `here. Your fall-back pool pays for the other ${hashrate(there)}` +
         `${sats ? `: ${roughly(sats)} a day on this coin, before fees` : ''}.`;
 }
@@ -382,14 +390,15 @@ function splitWords(miner) {
 export function earningWords(miner, status) {
     if (!isMining(miner))
         return '';
-    const [prospects, apart] = [prospectsOf(miner), oddsApart(miner, status)];
+    const [prospects, apart] = [prospectsOf(miner), oddsApart(miner)];
     if (apart !== null)
-        return `${oddsWords(apart)} ${splitWords(miner)}`.trim();
+        return [oddsWords(apart), soloWords(miner.earnings), splitWords(miner)].filter(Boolean).join(' ');
     const estimates = prospects.length === 0 || !hasIncome(miner) ? [] : [
         ...rareWords(miner, status), firstWords(soonest(prospects)), status.job && nowWords(miner),
         prospects[0].is_steady ? '' :
             'Payments follow your recent work (PPLNS), so they settle at this income only later.'];
-    return [...estimates, soloWords(miner.earnings), splitWords(miner)].filter(Boolean).join(' ');
+    const here = miner.state === 'elsewhere' ? [] : [soloWords(miner.earnings), splitWords(miner)];
+    return [...estimates, ...here].filter(Boolean).join(' ');
 }
 
 /**
@@ -400,7 +409,7 @@ export function earningWords(miner, status) {
  * @returns {string} Empty if the pool has no other node.
  */
 export function scopeWords(miner, { network }) {
-    if (!isMining(miner) || !hasIncome(miner) || !(miner.window.part > 0))
+    if (!hasIncome(miner) || !(miner.window.part > 0))
         return '';
     if (miner.credited.is_elsewhere && miner.earnings.hashrate <= miner.credited.hashrate)
         return 'Income and payments count your work at all nodes.';
@@ -416,16 +425,18 @@ export function earningNote(miner, status) {
 
 /** @param {Api['Address']} miner @returns {string} To stand beside an income; may be empty. */
 export function waitOf(miner) {
-    if (isAtFallBack(miner))
+    if (miner.state === 'fall_back')
         return 'paid by your fall-back pool';
+    if (!isMining(miner))
+        return '';
     const prospects = hasIncome(miner) ? prospectsOf(miner) : [];
     const wait = prospects.length > 0 ? waitNote(prospects) : soloWaitNote(miner.earnings);
     return wait && miner.earnings.split_hashrate > 0 ? `${wait} for the part mined here` : wait;
 }
 
 /** @param {Api['Address']} miner @returns {string} The chance of its own workers; may be empty. */
-export function findingWords({ workers_mining: mining, earnings }) {
+export function findingWords({ state, earnings }) {
     const { block_chance_year: year, solo } = earnings;
-    return mining === 0 || solo !== null || !year || year > CERTAIN ? '' :
+    return !['pool', 'alone'].includes(state) || solo !== null || !year || year > CERTAIN ? '' :
         `Your chance to find a block within a year: ${chance(year)}.`;
 }

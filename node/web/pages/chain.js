@@ -48,7 +48,7 @@ function spacingOf(links) {
 
 /** @param {Shown} documents @param {number} now @returns {Figure[]} */
 function figures({ status, links }, now) {
-    const { tip, income: { pool_hashrate: rate } } = status;
+    const { tip, pool_hashrate: rate } = status;
     const spacing = links === null || links.links.length === 0 ? null : spacingOf(links.links);
     return [
         { label: 'Newest link', value: count(tip.height),

@@ -6,6 +6,7 @@ import { earningFigures, earningWords, findingWords, pathOf, paymentsPathOf, pow
 import { followActions, makeOutcome } from '../widgets/forms.js';
 import { makeHistory } from '../charts/hashrate.js';
 import { rejectionWords } from './miners.js';
+import { makeOutcomes } from '../cards/outcomes.js';
 import { fillPager, makePager, pathAt } from '../widgets/pager.js';
 import { blockLink, fateOf, fillFigures, fillVerdict, isPaid, makeCard, makeFigures, makeFold,
          makeLookup, makeVerdict, paidCell, paymentsLink, setLead, setTitle, shareLink, showProblem,
@@ -124,13 +125,15 @@ function makeParts(root, address) {
         shares: makeFold('shares', 'Your recorded shares',
                          'Only your hardest shares are recorded. They decide your payouts.'),
         paid: makeCard('paid', 'Blocks that paid you'),
+        outcomes: makeOutcomes(),
         more: make('p', { class: 'links' },
             make('a', { href: paymentsLink(address) }, 'Payments and tax file'),
             make('a', { href: `#/history/${encodeURIComponent(address)}` }, 'History'), explorer),
     };
     root.append(parts.whole, parts.verdict, parts.figures, parts.odds, parts.more,
                 parts.workers.card, parts.power.card, parts.chart.card, parts.paid.card,
-                parts.aux.card, parts.best.card, parts.shares.card, parts.lookup);
+                parts.outcomes.card, parts.aux.card, parts.best.card, parts.shares.card,
+                parts.lookup);
     return parts;
 }
 
@@ -226,6 +229,7 @@ export const miner = {
                 fillPager(pager, context.places, documents.shares.next);
             }
             hideEmpty(parts, documents.miner);
+            parts.outcomes.show(documents.miner, now);
             reset.hidden = !documents.miner?.is_known_here || !hasRole(context.role(), 'admin');
             if (documents.miner === null)
                 return;

@@ -38,7 +38,7 @@ function blockFigures(money, job, status) {
 
 /** @param {Api['Status']} status @returns {Figure[]} */
 function figuresOf(status) {
-    const { job, income: { pool_hashrate: rate } } = status;
+    const { job, pool_hashrate: rate } = status;
     const aux = job?.aux ?? null;
     const isBehind = aux === null || aux.height === null || aux.is_stale;
     return [{ label: 'Pool hashrate', value: rate > 0 ? hashrate(rate) : 'not measured yet',

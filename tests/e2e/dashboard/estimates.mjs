@@ -41,8 +41,11 @@ function setIncome(earnings, times) {
 }
 
 function atFallBack(others) {
-    return (earnings) => Object.assign(earnings, {
-        hashrate: 0, split_hashrate: 1e14, split: oddsOf(1e14, others, [BLOCK], 1 / 48) });
+    return (earnings, miner) => {
+        miner.state = 'fall_back';
+        Object.assign(earnings, {
+            hashrate: 0, split_hashrate: 1e14, split: oddsOf(1e14, others, [BLOCK], 1 / 48) });
+    };
 }
 
 // Each state changes the earnings of a real node, after they are scaled to one block in block_s.
@@ -71,7 +74,7 @@ async function judgeAgreement(scene, watched, what, state) {
         if (document.document !== 'address')
             return;
         setIncome(document.earnings, times);
-        state.change?.(document.earnings);
+        state.change?.(document.earnings, document);
     };
     await watched.whileChanged(change, async () => {
         for (const name of pagesOf(scene.address('p2wpkh'))) {

@@ -58,7 +58,8 @@ function judgeFallBack(address, watched) {
             document.sums = [];
         if (document.document !== 'address')
             return;
-        Object.assign(document, { window: { weight: '0', part: 0 }, paid: [],
+        Object.assign(document, { state: 'fall_back', credit_part: 0,
+                                  window: { weight: '0', part: 0 }, paid: [],
                                   pending: { credited: '0', loose: '0', loose_count: 0 } });
         Object.assign(document.earnings, { hashrate: 0, sats_per_day: 0, payment: null,
                                            split_hashrate: 1e12 });

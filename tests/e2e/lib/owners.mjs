@@ -147,7 +147,7 @@ class Owner {
         const [own, aux] = this.coins;
         Object.assign(status.pool, this.pool);
         Object.assign(status, { prices: this.prices, network_difficulty: own.work / this.unit,
-                                uptime_s: this.age_s, alerts: [] });
+                                uptime_s: this.age_s, alerts: [], pool_hashrate: this.poolRate });
         Object.assign(status.job, { expected_s: own.work / this.poolRate, is_solo: !this.others,
                                     is_detached: false, is_alone: !this.others });
         Object.assign(status.job.aux ?? {}, { expected_s: aux?.work / this.poolRate });
@@ -175,6 +175,8 @@ class Owner {
     miner(miner) {
         const [, aux] = this.coins;
         Object.assign(miner, this.counts, { paid: this.paid(0), last_share_at: miner.now - 2 });
+        Object.assign(miner, this.others ? { state: 'pool' } :
+            { state: this.steps === AT_OLD_POOL ? 'fall_back' : 'alone', credit_part: 0 });
         Object.assign(miner.earnings, this.odds);
         if (this.steps === AT_OLD_POOL)
             Object.assign(miner.earnings, { hashrate: 0, sats_per_day: 0, payment: null,

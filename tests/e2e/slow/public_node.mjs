@@ -49,7 +49,7 @@ async function mineAsGuest(watched, scene, server) {
 
 async function checkAtAnotherNode(watched, scene) {
     await watched.goTo(`miner/${scene.address('p2wpkh')}`);
-    await watched.waitForText('#verdict', 'Mining at another node');
+    await watched.waitForText('#verdict', 'Recent work at another node');
     await watched.waitForText('.figures', `from ${LINKS}\u00a0recorded shares`);
     const next = await watched.page.locator('.figure', { hasText: 'Next payment' }).innerText();
     check('the page has the payment in both coins', /\d coins[^]*\d aux coins/.test(next), next);

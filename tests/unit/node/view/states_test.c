@@ -11,7 +11,8 @@ UNIT_TEST(node_that_is_alone_promises_no_more_payments_than_solo, node_fixture_s
           node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
-    const struct miner_view miner = {.payout = maker_script(1), .figures.hashrates[RATE_1H] = 1e-9};
+    const struct miner_view miner = {
+        .payout = maker_script(1), .connections = 1, .figures.hashrates[RATE_1H] = 1e-9};
     node_fixture_grow(fixture, 30, 3);
     node_fixture_mint(fixture);
     assert_true(view_earnings(fixture->node.view, &miner, 0).odds.times_solo > 1);

@@ -314,6 +314,11 @@ UNIT_TEST(miners_of_a_new_pool_expect_a_whole_block_together, node_fixture_set_u
     assert_true(fixture->node.mining.work.mint->is_solo);
     for (uint32_t script = 1; script <= 3; script++) {
         struct answer answer;
+        const struct script payout = maker_script(script);
+        const struct stratum_session_view session = {
+            .channel = {script}, .worker = "rig", .kind = "bitaxe", .team = "", .payout = &payout};
+        miner_book_connected(fixture->node.books.miner_book, &session,
+                             net_loop_now(fixture->node.loop));
         ask_address(fixture, script, &answer);
         struct u256 sats = get_u256(answer.root, "expected_sats");
         assert_false(u256_is_zero(&sats));

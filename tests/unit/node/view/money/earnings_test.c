@@ -69,7 +69,8 @@ UNIT_TEST(payments_at_their_interval_give_the_daily_income, node_fixture_set_up,
     struct node_fixture *fixture = *state;
     node_fixture_grow(fixture, 30, 3);
     node_fixture_mint(fixture);
-    const struct miner_view miner = {.payout = maker_script(9), .figures.hashrates[RATE_1H] = 1e-9};
+    const struct miner_view miner = {
+        .payout = maker_script(9), .connections = 1, .figures.hashrates[RATE_1H] = 1e-9};
     struct view_odds earnings = view_earnings(fixture->node.view, &miner, 0).odds;
     double per_day = earnings.payment.sats * 86400 / earnings.payment.interval_s;
     assert_true(fabs(per_day / earnings.sats_per_day - 1) < 1e-6);
