@@ -118,7 +118,7 @@ struct guests {
     struct entrance entrance;
     TAILQ_HEAD(guest_list, session) idle; // These have no accepted share. The oldest is first.
     struct guest_list working;            // These are sorted by their last share, oldest first.
-    uint32_t count;                       // This counts the sessions of both lists.
+    uint32_t count;                       // This counts their miners, as engine_miners does.
     uint32_t parked_count;
     struct log_budget log_lines;
 };
@@ -172,6 +172,7 @@ struct stratum {
     size_t expected_room;     // See stratum_expect_room.
     size_t reconnect_room;    // A miner last reconnected for this room; 0 means own work.
     uint8_t split_percent;    // See stratum_set_split.
+    struct stratum_fee fee;
     enum stratum_route routes[STRATUM_GROUPS_COUNT];
     // Miners reconnect for a split one after another. This is the last time assigned to one.
     struct mono_time reconnect_at;

@@ -150,7 +150,7 @@ enum stratum_refusal engine_admit(struct stratum *stratum, const struct stratum_
     if (peer->is_guest ? stratum_is_banned(stratum, &peer->ip, stratum->now)
                        : ban_is_banned(bans, &peer->ip, now))
         return STRATUM_REFUSED_BANNED;
-    if (!guests_leave_room(stratum, peer))
+    if (!guests_leave_room(stratum, peer, is_connection))
         return STRATUM_REFUSED_FULL;
     if (ban_sessions(bans, &peer->ip) >= stratum->config.sessions_per_address_max &&
         !ban_is_trusted(bans, &peer->ip))
@@ -394,6 +394,11 @@ bool stratum_is_banned(const struct stratum *stratum, const struct ip *address, 
 {
     return ban_is_banned(stratum->entrance.bans, address, now.mono) ||
            ban_is_banned(stratum->guests.entrance.bans, address, now.mono);
+}
+
+void stratum_set_fee(struct stratum *stratum, const struct stratum_fee *fee)
+{
+    stratum->fee = *fee;
 }
 
 void stratum_set_limits(struct stratum *stratum, const struct stratum_limits *limits)

@@ -110,7 +110,8 @@ const char *stratum_close_text(enum stratum_close reason);
 struct stratum_peer {
     struct ip ip;
     char text[64];    // for people, with the port: "192.0.2.1:40312"
-    bool is_guest;    // a stranger at a public node: never split, and may be evicted (guests.c)
+    bool is_guest;    // not the owner's miner: never split, and may be evicted (guests.c)
+    bool is_customer; // a guest at the port for customers: it may use V2, and pays the fee
     bool is_neighbor; // it has the IP address of the node's machine, or its IPv6 /64; not saved
 };
 
@@ -162,6 +163,8 @@ struct stratum_job_request {
     void *owner; // of the work
     struct channel_id channel;
     const struct payee *payee;
+    // In a slice of the fee, the operator; else nullptr. See is_fee in struct stratum_commitment.
+    const struct payee *fee_payee;
     const struct team *team; // the team that it mines for
     bool is_solo;            // the block pays this miner alone
     bool is_fixed;           // its difficulty does not follow its hashrate
@@ -181,6 +184,7 @@ struct stratum_commitment {
     // fewer shares than there are grains.
     uint8_t surge_shift;
     bool is_solo;      // grain and link target are then 0, out of reach
+    bool is_fee;       // the job credits the request's fee_payee, which is the payee of its shares
     bool is_fast;      // of a fast block, whose time may lead the clock only by minutes
     uint32_t time_max; // latest header time (share_info.time + 7200)
     uint64_t tag;      // any value of the owner's, for example to find the share_info again
@@ -221,6 +225,7 @@ struct stratum_checked_share {
     bool is_nearby;          // the miner is in the node's own network
     bool is_own;             // the work was the node's own
     uint8_t solo_percent;    // as in struct stratum_session_view
+    uint8_t fee_percent;     // as in struct stratum_session_view
     uint8_t split_percent;   // as in struct stratum_session_view
     uint8_t foreign_percent; // as in struct stratum_session_view
     bool is_grain;
@@ -555,6 +560,13 @@ struct stratum_limits {
     size_t devices_trusted_count;
 };
 void stratum_set_limits(struct stratum *stratum, const struct stratum_limits *limits);
+// Customers get jobs that credit `payee` for this part of their time on the pool's work. A change
+// applies from each miner's next job on.
+struct stratum_fee {
+    uint8_t percent;
+    struct payee payee;
+};
+void stratum_set_fee(struct stratum *stratum, const struct stratum_fee *fee);
 // All shares up to this sequence number are on disk: sends their answers.
 void stratum_release(struct stratum *stratum, uint64_t sequence, struct now now);
 // The result for hash_wanted. Unknown tokens are ignored.
@@ -589,6 +601,7 @@ struct stratum_session_view {
     const char *worker;          // the part after the address, "" if none
     const char *team;            // "" if none
     unsigned solo_percent;       // part of its time in which it works only for itself
+    unsigned fee_percent;        // part of its time for the pool in which it works for the operator
     const struct script *payout; // nullptr before authorization
     // On the auxiliary chain; nullptr before authorization and for a miner that gave it up.
     const struct script *aux_payout;

@@ -115,8 +115,9 @@ static void note_share(struct books *books, const struct stratum_checked_share *
 {
     bool is_first = miner_book_checked(books->miner_book, checked, now_of(books));
     bool may_earn = checked->is_grain || checked->is_block || checked->is_aux_block;
-    if ((is_first || may_earn) && checked->share != nullptr && !checked->is_guest &&
-        books->pool->aux_chain != nullptr)
+    bool is_of_owner =
+        checked->share != nullptr && (!checked->is_guest || checked->share->commitment->is_fee);
+    if ((is_first || may_earn) && is_of_owner && books->pool->aux_chain != nullptr)
         pair_book_add_own(ledger_pairs(books->ledger), checked->share->payee);
 }
 

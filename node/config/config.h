@@ -111,6 +111,9 @@ struct config {
     uint32_t stratum_connections;         // maximum
     uint32_t stratum_connections_per_address;
     struct config_list stratum_listen_proxied;
+    struct config_list stratum_listen_customers;
+    uint32_t stratum_fee; // percent of the customers' work for the pool
+    char stratum_fee_address[256], stratum_fee_aux_address[256]; // as typed
     char stratum_address[272];     // as miners reach it (host_port.h); "": detected
     double stratum_difficulty;     // initial; 0: by chain and device
     double stratum_difficulty_min; // 0: by chain

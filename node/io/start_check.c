@@ -5,6 +5,8 @@
 #include <sys/stat.h>
 #include <sys/un.h>
 #include "node/base/addresses/ip.h"
+#include "node/coin/address_typed.h"
+#include "node/coin/chain_names.h"
 #include "node/config/check.h"
 #include "node/io/certificate.h"
 #include "node/io/pool/value.h"
@@ -36,6 +38,41 @@ bool start_check_aux_daemon(const struct config *config, const struct pool *pool
     return config->aux_daemon.urls.count == 0 || pool->aux_chain != nullptr ||
            error_set(error, "aux-daemon: this pool has no auxiliary chain; remove the setting, or "
                             "use the pool file of a pool with merged mining (aux_chain)");
+}
+
+static bool read_fee_address(const char *key, const char *text, const struct chain_params *chain,
+                             struct script *script, struct error *error)
+{
+    struct error why;
+    if (text[0] == '\0')
+        return error_set(error, "%s: missing; the fee needs your %s address", key,
+                         chain_title(chain));
+    return address_typed_decode_new(chain, text, script, &why) ||
+           error_set(error, "%s: %s", key, why.text);
+}
+
+bool start_check_read_fee(const struct config *config, const struct pool *pool, struct payee *payee,
+                          struct error *error)
+{
+    struct error why;
+    *payee = (struct payee){};
+    if (config->stratum_fee == 0)
+        return true;
+    if (config->stratum_listen_customers.count == 0)
+        return error_set(error, "stratum-fee: needs stratum-listen-customers, the only port at "
+                                "which miners pay it");
+    if (!read_fee_address("stratum-fee-address", config->stratum_fee_address, pool->chain,
+                          &payee->payout, error))
+        return false;
+    if (pool->aux_chain == nullptr)
+        return config->stratum_fee_aux_address[0] == '\0' ||
+               error_set(error, "stratum-fee-aux-address: this pool has no auxiliary chain; remove "
+                                "the setting");
+    const struct chain_params *aux = &pool->aux_chain->params;
+    return read_fee_address("stratum-fee-aux-address", config->stratum_fee_aux_address, aux,
+                            &payee->aux, error) &&
+           (address_typed_check_aux(aux, &payee->payout, &payee->aux, &why) ||
+            error_set(error, "stratum-fee-aux-address: %s", why.text));
 }
 
 // 0 for a Unix socket, for "", and if the system chooses the port.
@@ -98,19 +135,24 @@ static bool covers(const struct listened *wide, const struct listened *other)
     return ip.family == other_ip.family || (ip.family == IP_V6 && !wide->is_ipv6_only);
 }
 
+static size_t list_stratum(const char *key, const struct config_list *addresses,
+                           struct listened *out)
+{
+    for (size_t i = 0; i < addresses->count; i++)
+        out[i] = (struct listened){key, addresses->items[i], addresses->count > 1};
+    return addresses->count;
+}
+
 static bool check_listeners(const struct config *config, struct error *error)
 {
-    struct listened all[3 * CONFIG_LIST_MAX + 1] = {{"http-listen", config->http_listen, false}};
+    struct listened all[4 * CONFIG_LIST_MAX + 1] = {{"http-listen", config->http_listen, false}};
     size_t count = 1;
     for (size_t i = 0; i < peer_listen_count(config); i++)
         all[count++] = (struct listened){"peer-listen", config->peer_listen.items[i], true};
-    for (size_t i = 0; i < config->stratum_listen.count; i++)
-        all[count++] = (struct listened){"stratum-listen", config->stratum_listen.items[i],
-                                         config->stratum_listen.count > 1};
-    for (size_t i = 0; i < config->stratum_listen_proxied.count; i++)
-        all[count++] =
-            (struct listened){"stratum-listen-proxied", config->stratum_listen_proxied.items[i],
-                              config->stratum_listen_proxied.count > 1};
+    count += list_stratum("stratum-listen", &config->stratum_listen, all + count);
+    count += list_stratum("stratum-listen-proxied", &config->stratum_listen_proxied, all + count);
+    count +=
+        list_stratum("stratum-listen-customers", &config->stratum_listen_customers, all + count);
     for (const struct listened *a = all; a < all + count; a++) {
         for (const struct listened *b = a + 1; b < all + count; b++) {
             if (covers(a, b) || covers(b, a))
@@ -150,9 +192,11 @@ static bool check_data(const struct config *config, struct error *error)
 
 bool start_check(const struct config *config, const struct pool *pool, struct error *error)
 {
+    struct payee fee;
     return check_first_node(config, pool, error) && start_check_aux_daemon(config, pool, error) &&
            check_peer_ports(config, error) && check_listeners(config, error) &&
-           check_certificate(config, error) && check_data(config, error);
+           start_check_read_fee(config, pool, &fee, error) && check_certificate(config, error) &&
+           check_data(config, error);
 }
 
 bool start_check_refuse_seedless(const struct config *config, const struct pool *pool,

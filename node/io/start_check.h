@@ -4,11 +4,15 @@
 #define SHOAL_NODE_IO_START_CHECK_H
 
 #include "node/base/error.h"
+#include "node/coin/script.h"
 #include "node/config/config.h"
 #include "sharechain/pool/pool.h"
 
 // Reads the configured pool. False if no node can start in it.
 bool start_check_read_pool(const struct config *config, struct pool *pool, struct error *error);
+// Reads the addresses of stratum-fee. They are empty without a fee.
+bool start_check_read_fee(const struct config *config, const struct pool *pool, struct payee *payee,
+                          struct error *error);
 bool start_check(const struct config *config, const struct pool *pool, struct error *error);
 // The part of start_check that a reload needs.
 bool start_check_aux_daemon(const struct config *config, const struct pool *pool,

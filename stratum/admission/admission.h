@@ -9,9 +9,11 @@
 // These three ignore a session that is not a guest.
 void guests_add(struct session *session);
 void guests_remove(struct session *session);
+void guests_count_further(const struct session *session, bool is_added); // for a further channel
 void guests_note_share(struct session *session); // Call it for each accepted share.
 // Returns true if there is a place for one more miner, or guests_give_way may find one.
-bool guests_leave_room(const struct stratum *stratum, const struct stratum_peer *peer);
+bool guests_leave_room(const struct stratum *stratum, const struct stratum_peer *peer,
+                       bool is_connection);
 // Closes guests until this miner has a place. Returns false if it gets none.
 bool guests_give_way(struct stratum *stratum, const struct stratum_peer *peer);
 // Returns how much of a shared limit this miner may fill: half for a guest, else all.

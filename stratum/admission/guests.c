@@ -1,7 +1,8 @@
-// Guests are the miners of strangers at a public node. They never displace the owner's miners:
+// Guests are the miners of other people, at the peer port of a public node or at the port for
+// customers. They never displace the owner's miners:
 //
 //   limit                                     guests
-//   sessions, also before the login           get half, and give way to the owner's miners
+//   sessions and channels, also before login  get half, and give way to the owner's miners
 //   connections and shares per second         get half
 //   pending hashes, held answers              add none once the queue is half full
 //   parked sessions                           give way
@@ -10,7 +11,8 @@
 //                                             router can give them the address of the owner's
 //                                             miners
 //   log lines                                 have a budget of their own, and cause no warnings
-//   handshakes and channels of Stratum V2     get none: they speak only Stratum V1
+//   handshakes of Stratum V2 and TLS          have queues of their own (node/mining/miners); the
+//                                             peer port speaks only Stratum V1
 //
 // A guest is IDLE until its first accepted share, and WORKING from then on. Idle guests give way
 // first, the oldest first; then the one whose last share is the oldest.
@@ -46,6 +48,12 @@ void guests_remove(struct session *session)
     session->engine->guests.count--;
 }
 
+void guests_count_further(const struct session *session, bool is_added)
+{
+    if (session->peer.is_guest)
+        session->engine->guests.count += (uint32_t)(is_added ? 1 : -1);
+}
+
 void guests_note_share(struct session *session)
 {
     if (!session->peer.is_guest || session->state == SESSION_CLOSED)
@@ -72,9 +80,12 @@ static struct session *find_leaver(const struct stratum *stratum, const struct s
     return is_overdue ? idle : nullptr;
 }
 
-bool guests_leave_room(const struct stratum *stratum, const struct stratum_peer *peer)
+// No one gives way to a guest's further channel, because the leaver could be its own connection.
+bool guests_leave_room(const struct stratum *stratum, const struct stratum_peer *peer,
+                       bool is_connection)
 {
-    return has_place(stratum, peer) || find_leaver(stratum, peer) != nullptr;
+    return has_place(stratum, peer) ||
+           ((is_connection || !peer->is_guest) && find_leaver(stratum, peer) != nullptr);
 }
 
 // More than one guest leaves only after the limit was lowered.

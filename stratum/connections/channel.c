@@ -135,6 +135,12 @@ uint8_t channel_solo_percent(const struct channel *channel)
     return channel->is_outgrown ? 100 : channel->solo_percent;
 }
 
+uint8_t channel_fee_percent(const struct channel *channel)
+{
+    bool pays = channel->session->peer.is_customer && channel_solo_percent(channel) < 100;
+    return pays ? channel->session->engine->fee.percent : 0;
+}
+
 uint8_t channel_foreign_percent(const struct channel *channel)
 {
     bool alternates = channel->switch_at.ms != MONO_NEVER.ms;

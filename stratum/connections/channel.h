@@ -98,6 +98,7 @@ struct channel {
     struct team team;
     uint8_t solo_percent;  // It mines solo for this part of the time.
     uint8_t split_percent; // Its assigned feed gets this part of the time; 0 means no split.
+    uint8_t fee_told;      // The miner was last told of this fee.
     enum aux_wish aux_wish;
     struct names users;    // These are all its authorized user names.
     char *ignored_options; // These login options had no effect. It may be nullptr.
@@ -138,6 +139,8 @@ double channel_hashrate(const struct channel *channel);
 uint8_t channel_foreign_percent(const struct channel *channel);
 // Returns the part of its time here in which it mines solo, by choice or as an outgrown device.
 uint8_t channel_solo_percent(const struct channel *channel);
+// Returns the part of its time for the pool in which it works for the operator.
+uint8_t channel_fee_percent(const struct channel *channel);
 // Sends a job or another difficulty if that is due, and sets the next deadline.
 void channel_tick(struct channel *channel);
 void channel_reschedule(struct channel *channel);

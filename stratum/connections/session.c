@@ -67,6 +67,7 @@ void session_count_further(struct session *session, bool is_added)
         stratum->channels_further++;
     else
         stratum->channels_further--;
+    guests_count_further(session, is_added);
     ban_count_further(session_entrance(session)->bans, &session->peer.ip, is_added);
 }
 
@@ -78,7 +79,7 @@ struct session *session_open(struct stratum *stratum, const struct stratum_peer 
     session->peer.text[sizeof(session->peer.text) - 1] = '\0';
     session->kind = miner_kind_find("", false);
     session->dialect = &dialect_v1;
-    session->protocol = peer->is_guest ? SESSION_V1 : SESSION_UNKNOWN;
+    session->protocol = peer->is_guest && !peer->is_customer ? SESSION_V1 : SESSION_UNKNOWN;
     session->line_awaited = stratum->now.mono;
     session->line_at = stratum->now.mono;
     session->authorize_by.ms = stratum->now.mono.ms + stratum->config.authorize_ms;

@@ -108,7 +108,8 @@ bool spaces_check(struct feed_miners *list, const struct channel *channel, size_
 void spaces_free(struct spaces *spaces); // Accepts nullptr.
 
 // slice.c
-// During a slice, a miner works either for this pool or *apart* from it: solo, or for another pool.
+// During a slice, a miner works either for its own credit in this pool or *apart* from that: solo,
+// for another pool, or for the operator's fee.
 struct slice {
     bool is_apart;
     struct mono_time until;
@@ -118,6 +119,7 @@ struct slice {
 // once.
 struct slice slice_solo_at(unsigned percent, uint64_t seed, struct mono_time now);
 struct slice slice_solo_of(const struct channel *channel);
+struct slice slice_fee_of(const struct channel *channel);
 struct slice slice_split_of(const struct channel *channel);
 
 // split.c

@@ -1,6 +1,6 @@
-// Divides a miner's time into slices that alternate: for solo by choice, and for the split with
-// another pool. The slices follow from the clock and the session's id, so they need no state and
-// continue after a live upgrade.
+// Divides a miner's time into slices that alternate: for solo by choice, for the split with another
+// pool, and for the operator's fee. The slices follow from the clock and the miner's identity, so
+// they need no state and continue after a live upgrade.
 #include "stratum/feeds/feeds.h"
 
 // Least length of the shorter one of the two slices. A device receives new jobs more often than
@@ -41,15 +41,35 @@ struct slice slice_split_of(const struct channel *channel)
                     session->engine->now.mono);
 }
 
-// Solo slices divide the time that the split leaves. On the same clock as the split, they could
-// always fall into the time of the other pool, or never.
+// Divides the time that `outer` leaves for the pool. On the same clock as `outer`, the slices could
+// always fall into its time apart, or never.
+static struct slice slice_within(struct slice outer, unsigned percent, uint64_t seed,
+                                 struct mono_time now)
+{
+    struct slice slice = slice_solo_at(percent, seed, outer.pool_clock);
+    if (slice.until.ms != MONO_NEVER.ms)
+        slice.until = mono_after(now, slice.until.ms - outer.pool_clock.ms);
+    return slice;
+}
+
 struct slice slice_solo_of(const struct channel *channel)
 {
     const struct stratum *stratum = channel->session->engine;
     unsigned percent = channel->feed == stratum->own ? channel->solo_percent : 0;
-    struct mono_time clock = slice_split_of(channel).pool_clock;
-    struct slice slice = slice_solo_at(percent, channel->session->id, clock);
-    if (slice.until.ms != MONO_NEVER.ms)
-        slice.until = mono_after(stratum->now.mono, slice.until.ms - clock.ms);
-    return slice;
+    return slice_within(slice_split_of(channel), percent, channel->session->id, stratum->now.mono);
+}
+
+// The seed is the payout address, so a miner that reconnects continues its slice, and the channels
+// of a group change together.
+struct slice slice_fee_of(const struct channel *channel)
+{
+    const struct stratum *stratum = channel->session->engine;
+    const struct script *payout = &channel->payee.payout;
+    const struct slice none = {.until = MONO_NEVER};
+    unsigned percent = channel_fee_percent(channel);
+    if (percent == 0 || channel->feed != stratum->own)
+        return none;
+    struct slice solo = slice_solo_of(channel);
+    uint64_t seed = job_keyed_hash(&stratum->secret, payout->bytes, payout->size);
+    return solo.is_apart ? none : slice_within(solo, percent, seed, stratum->now.mono);
 }

@@ -96,7 +96,7 @@ static enum obstacle find_obstacle(const struct channel *channel)
 const char *split_obstacle(const struct channel *channel)
 {
     static const char *const texts[OBSTACLES_COUNT] = {
-        [OBSTACLE_GUEST] = STRATUM_STAYS "the split does not apply to the guests of a public node.",
+        [OBSTACLE_GUEST] = STRATUM_STAYS "the split does not apply to guests.",
         [OBSTACLE_COINBASE] =
             STRATUM_STAYS "the coinbase of the fall-back pool is too large for its firmware.",
         [OBSTACLE_ROOM] = STRATUM_STAYS "the fall-back pool leaves too short an extranonce for it.",

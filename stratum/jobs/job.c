@@ -209,7 +209,7 @@ static bool is_same_commitment(const struct stratum_commitment *a,
            u256_compare(&a->link_target, &b->link_target) == 0 &&
            a->grain_shift == b->grain_shift && a->surge_shift == b->surge_shift &&
            a->is_solo == b->is_solo && a->is_fast == b->is_fast && a->time_max == b->time_max &&
-           a->tag == b->tag;
+           a->is_fee == b->is_fee && a->tag == b->tag;
 }
 
 static bool is_same(const struct job *job, const struct job *wanted, struct bytes_view own_prefix)

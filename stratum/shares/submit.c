@@ -121,6 +121,7 @@ static void count(struct stratum *stratum, struct channel *channel, const struct
         checked->ignored_options = channel->ignored_options;
         checked->split_percent = channel->split_percent;
         checked->solo_percent = channel_solo_percent(channel);
+        checked->fee_percent = channel_fee_percent(channel);
         checked->foreign_percent = channel_foreign_percent(channel);
         checked->payout = channel->is_authorized ? &channel->payee.payout : nullptr;
         checked->channel = channel->id;

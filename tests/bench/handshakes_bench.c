@@ -66,7 +66,7 @@ static double serve_crowd(struct crowd *crowd)
     for (size_t i = 0; i < crowd->count; i++) {
         uint8_t hello[V2_NOISE_HELLO_SIZE]; // any bytes are a valid one
         env_random_bytes(&crowd->env, hello, sizeof hello);
-        handshakes_add(crowd->handshakes, i, hello, net_loop_now(crowd->loop));
+        handshakes_add(crowd->handshakes, i, false, hello, net_loop_now(crowd->loop));
     }
     crowd->turn_began_ns = bench_cpu_ns();
     net_loop_each_turn(crowd->loop, on_turn_ended, crowd);

@@ -277,6 +277,8 @@ ALL = [
          count_one, is_patient=True),
     Step("healthy-week", ["tools-build"], [["build/tests/unit/world_test", "healthy_week"]],
          count_one, is_patient=True),
+    Step("fee-month", ["tools-build"], [["build/tests/unit/world_test", "fee_month"]],
+         count_one, is_patient=True),
     Step("search-devices", ["tools-build"], [[SEARCH, "--devices", "real", "--last-seed", "200"]],
          is_patient=True),
     Step("search-failing", ["tools-build"], [[SEARCH, "--devices", "failing", "--last-seed", "40"]],

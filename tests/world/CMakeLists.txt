@@ -50,7 +50,8 @@ function(add_v2_scene name kind)
   set_tests_properties(${test} PROPERTIES ENVIRONMENT WORLD_STRATUM=${kind})
 endfunction()
 
-list(FILTER scenes EXCLUDE REGEX healthy_week) # takes minutes: a step of `tests/run --all`
+# These take minutes: each is a step of `tests/run --all`
+list(FILTER scenes EXCLUDE REGEX "healthy_week|fee_month")
 foreach(scene IN LISTS scenes)
   get_filename_component(name ${scene} NAME)
   string(REPLACE _test.c "" name ${name})

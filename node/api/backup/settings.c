@@ -24,6 +24,7 @@ static const struct {
     const char *key, *clients;
 } listeners[] = {{"stratum-listen", "miners"},
                  {"stratum-listen-proxied", "load balancers"},
+                 {"stratum-listen-customers", "customers"},
                  {"peer-listen", "other nodes"}};
 #define LISTENERS_COUNT (sizeof(listeners) / sizeof(listeners[0]))
 

@@ -72,6 +72,8 @@ static const struct column connect_columns[] = {
            .null = IF_ZERO),
     COLUMN("is_local_only", view_connect, is_local_only, BOOL,
            "True if only miners on the node's machine can connect."),
+    COLUMN("is_visitor", view_connect, is_visitor, BOOL,
+           "True for a request without a role. The form then suggests the port for customers."),
     COLUMN("certificate", view_connect, certificate, TEXT,
            "Self-signed certificate for miners with TLS, as PEM; null: they get that of "
            "`http-tls-cert`. Empty if the node hides its IP address from the caller.",

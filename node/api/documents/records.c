@@ -182,7 +182,8 @@ bool document_is_known_here(const struct document_sources *sources, const struct
 
 bool document_has_guests(const struct document_sources *sources)
 {
-    return sources->config->stratum_public || miner_book_has_guests(sources->books->miner_book) ||
+    return sources->config->stratum_public || sources->config->stratum_listen_customers.count > 0 ||
+           miner_book_has_guests(sources->books->miner_book) ||
            ledger_earlier(sources->books->ledger)->has_guests;
 }
 

@@ -50,7 +50,7 @@ void document_list_known_here(const struct document_sources *sources,
                               struct document_scripts *scripts);
 // True if the node has accepted a share of the address.
 bool document_is_known_here(const struct document_sources *sources, const struct script *payout);
-// True if the node is public, or remembers a guest.
+// True if the node is public, has a port for customers, or remembers a guest.
 bool document_has_guests(const struct document_sources *sources);
 // For a payout script that is known here: true if only guests have used it.
 bool document_is_guest(const struct document_sources *sources, const struct script *payout);

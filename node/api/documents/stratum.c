@@ -77,6 +77,11 @@ static const struct column stratum_columns[] = {
            "Port for miners: that of `stratum-address`, else the first of `ports` that other "
            "machines can reach, else the first; null: none.",
            .null = IF_ZERO, .max = UINT16_MAX),
+    COLUMN("customer_port", view_stratum, customer_port, COUNT,
+           "First TCP port of `stratum-listen-customers`; null: none.", .null = IF_ZERO,
+           .max = UINT16_MAX),
+    COLUMN("fee_percent", view_stratum, fee_percent, COUNT,
+           "Percentage of the work for the pool that the operator gets at that port.", .max = 99),
     COLUMN("authority_key", view_stratum, authority_key, TEXT,
            "Authority public key for miners with Stratum V2, the last part of their URL "
            "`stratum2+tcp://HOST:PORT/KEY`."),

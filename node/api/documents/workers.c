@@ -11,6 +11,8 @@ static const struct column facts_columns[] = {
     COLUMN("solo_percent", worker_facts, solo_percent, COUNT,
            "Percentage of its time in which it mines solo; 0: always for the pool.", .max = 100,
            .head = "mode"),
+    COLUMN("fee_percent", worker_facts, fee_percent, COUNT,
+           "Percentage of its work for the pool that credits the node's operator.", .max = 99),
     COLUMN(
         "split_percent", worker_facts, split_percent, COUNT,
         "Percentage of its time that a split gave to a fall-back pool at its last share; 0: none.",

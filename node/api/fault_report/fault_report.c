@@ -21,13 +21,14 @@
 static const char plain_settings[] =
     " site rendezvous first-node setup upnp daemon-poll aux-daemon-poll aux-required "
     "borrow-templates lend-templates peer-entry peer-proof peer-inbound peer-outbound "
-    "stratum-connections "
+    "stratum-connections stratum-fee "
     "stratum-connections-per-address stratum-difficulty stratum-difficulty-min stratum-public "
     "stratum-shares-per-minute stratum-version-mask upstream-share upstream-after upstream-back "
     "http-plain http-public devices temperature-limit notify-away log-level log-format ";
 static const char labelled_settings[] =
     " data seed proxy daemon daemon-cookie aux-daemon aux-daemon-cookie lender peer-listen "
-    "peer-public stratum-listen stratum-listen-proxied stratum-address upstream-url http-listen ";
+    "peer-public stratum-listen stratum-listen-proxied stratum-listen-customers stratum-address "
+    "upstream-url http-listen ";
 
 #define DAEMON "url version state is_active height tip answered_ms_ago failures error warning"
 #define WORK   "has_work template_height template_age_ms confirmed_ms_ago warning notice"

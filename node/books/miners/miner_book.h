@@ -135,7 +135,7 @@ struct worker_facts {
     // From the worker's last connection.
     char device[MINER_KIND_SIZE];
     struct team team;                                 // its name is "" for none
-    uint8_t solo_percent;                             // not saved
+    uint8_t solo_percent, fee_percent;                // not saved
     uint8_t split_percent;                            // at its last share; not saved
     uint8_t foreign_percent;                          // at its last share
     char ignored_options[MINER_OPTIONS_IGNORED_SIZE]; // not saved
@@ -197,6 +197,7 @@ struct miner_parts {
     double solo_here; // at this node
     double foreign;   // for a fall-back pool, in a split or not
     double solo;      // at this node or at a fall-back pool
+    double fee;       // the part of `pool` that credits the node's operator
 };
 // payout: nullptr for all addresses. With WORKERS_COUNTED_AHEAD workers or more, the result is the
 // one that miner_book_tick computed a few seconds ago.

@@ -40,7 +40,8 @@ void worker_recount(struct miner_book *book, struct worker *worker, struct now n
 {
     enum worker_state state = worker_state_of(worker, now);
     enum worker_activity activity = own_activity(worker, state, now);
-    bool is_divided = worker->facts->solo_percent > 0 || worker->facts->foreign_percent > 0;
+    bool is_divided = worker->facts->solo_percent > 0 || worker->facts->foreign_percent > 0 ||
+                      worker->facts->fee_percent > 0;
     if (state == worker->counted_state && activity == worker->counted_activity &&
         is_divided == worker->is_divided)
         return;
@@ -59,6 +60,7 @@ static void add_parts(struct miner_parts *sums, const struct worker *worker, dou
     sums->solo_here += hashrate * (1 - foreign) * solo;
     sums->foreign += hashrate * foreign;
     sums->solo += hashrate * solo;
+    sums->fee += hashrate * (1 - foreign) * (1 - solo) * worker->facts->fee_percent / 100;
 }
 
 static void finish_parts(struct payout_group *group)
@@ -111,7 +113,7 @@ struct miner_parts miner_book_parts(const struct miner_book *book, const struct 
     if (!(all > 0))
         return (struct miner_parts){.pool = 1};
     return (struct miner_parts){sums.pool / all, sums.solo_here / all, sums.foreign / all,
-                                sums.solo / all};
+                                sums.solo / all, sums.fee / all};
 }
 
 struct worker_counts miner_book_count_workers(const struct miner_book *book,

@@ -47,6 +47,7 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
     worker_facts_set_text(facts.device, sizeof(facts.device), session->kind);
     facts.team = owner->team;
     facts.solo_percent = (uint8_t)session->solo_percent;
+    facts.fee_percent = (uint8_t)session->fee_percent;
     worker_facts_set_text(facts.ignored_options, sizeof(facts.ignored_options),
                           session->ignored_options);
     worker_facts_set(book->facts, &worker->facts, &facts);

@@ -7,6 +7,7 @@
 
 // A worker is silent after this multiple of its average time between shares.
 #define SILENT_SHARES 10
+#define FEE_WORKER    "(fee)" // the row of the fee in a statement
 
 void tally_count(struct tally *tally, size_t verdict, uint64_t shares)
 {
@@ -101,6 +102,7 @@ static void note_facts(struct miner_book *book, const struct session_owner *owne
     const struct worker_facts *known = worker->facts;
     if (worker == own && !known->is_sent_away && checked->ignored_options == nullptr &&
         known->solo_percent == checked->solo_percent &&
+        known->fee_percent == checked->fee_percent &&
         known->split_percent == checked->split_percent &&
         worker->foreign_percent == (float)checked->foreign_percent)
         return;
@@ -111,6 +113,7 @@ static void note_facts(struct miner_book *book, const struct session_owner *owne
             memcpy(facts.device, own->facts->device, sizeof(facts.device));
     }
     facts.solo_percent = checked->solo_percent;
+    facts.fee_percent = checked->fee_percent;
     facts.split_percent = checked->split_percent;
     // The logins of further workers behind a proxy can add ignored options.
     worker_facts_set_text(facts.ignored_options, sizeof(facts.ignored_options),
@@ -219,26 +222,53 @@ static void note_aux_work(const struct miner_book *book, const struct session_ow
     miner_book_keep_aux_only(book, group, now);
 }
 
-// True for the first one. The address goes into the next commit, which a found block hastens.
+// The address goes into the next commit, which a found block hastens.
+static void count_group(const struct miner_book *book, struct payout_group *group, struct now now)
+{
+    if (group->is_counted)
+        return;
+    group->is_counted = true;
+    miner_book_keep_group(book, group, now);
+}
+
+// The fee's address is the owner's, and its statement gets the work. It gets no worker and no
+// hashrate, because the device remains the guest's.
+static void add_fee(struct miner_book *book, const struct stratum_checked_share *checked,
+                    struct now now)
+{
+    struct stratum_checked_share fee = *checked;
+    fee.payout = &checked->share->payee->payout;
+    fee.worker = FEE_WORKER;
+    fee.is_guest = false;
+    struct payout_group *group = miner_book_claim_group(book, fee.payout, ORIGIN_OWNER, now);
+    if (group != nullptr) {
+        group_set_connections(book, group, group->connections, now); // it is not the idlest
+        count_group(book, group, now);
+    }
+    work_days_add_at(book->days, nullptr, &fee, now);
+}
+
+// True for the first one.
 static bool note_share(const struct miner_book *book, struct session_owner *owner, struct now now)
 {
     if (owner->has_share)
         return false;
     owner->has_share = true;
-    if (!owner->group->is_counted) {
-        owner->group->is_counted = true;
-        miner_book_keep_group(book, owner->group, now);
-    }
+    count_group(book, owner->group, now);
     return true;
 }
 
 bool miner_book_checked(struct miner_book *book, const struct stratum_checked_share *checked,
                         struct now now)
 {
-    struct session_owner *owner = map_find_number(book->sessions, checked->channel.number);
     bool is_good = checked->verdict == STRATUM_ACCEPTED;
+    bool is_fee =
+        checked->is_guest && checked->share != nullptr && checked->share->commitment->is_fee;
     double hashes = checked->difficulty * book->options.hashes_per_difficulty;
     work_days_see_time(book->days, now);
+    if (is_fee) // This comes first, because the fee's address can take the place of a guest's.
+        add_fee(book, checked, now);
+    struct session_owner *owner = map_find_number(book->sessions, checked->channel.number);
     if (owner != nullptr && owner->worker != nullptr) {
         memory_prefetch(&owner->group->address, offsetof(struct payout_group, best) -
                                                     offsetof(struct payout_group, address));
@@ -255,7 +285,7 @@ bool miner_book_checked(struct miner_book *book, const struct stratum_checked_sh
         miner_book_left_out(book, now.wall, now); // the login may have been months ago
     struct worker *worker = owner == nullptr ? nullptr : worker_of_share(book, owner, checked, now);
     // Statements leave out work for a fall-back pool, because that pool pays for it.
-    if (is_good && checked->payout != nullptr && checked->is_own)
+    if (is_good && checked->payout != nullptr && checked->is_own && !is_fee)
         work_days_add_at(book->days, worker == nullptr ? nullptr : worker->entry, checked, now);
     if (worker != nullptr) {
         worker_add(book, worker, checked, hashes, now);

@@ -193,8 +193,11 @@ void show_add_mode(struct text_table *table, struct json_value row, const struct
     snprintf(mode, sizeof(mode), "solo %" PRId64 " %%", solo);
     const char *here = solo == 0 ? "pool" : solo < 100 ? mode : "solo";
     int64_t away = show_get_number(row, "fall_back_percent");
+    int64_t fee = show_get_number(row, "fee_percent");
     if (away > split)
         text_table_add_format(table, "fall-back %" PRId64 " %%", away);
+    else if (fee > 0) // a guest has no split
+        text_table_add_format(table, "%s, fee %" PRId64 " %%", here, fee);
     else if (split > 0)
         text_table_add_format(table, "%s, split %" PRId64 " %%", here, split);
     else
@@ -205,7 +208,8 @@ bool show_has_mode(struct json_value array)
 {
     struct json_value v = json_first(array);
     while (json_exists(v) && show_get_number(v, "solo_percent") == 0 &&
-           show_get_number(v, "split_percent") == 0 && show_get_number(v, "fall_back_percent") == 0)
+           show_get_number(v, "fee_percent") == 0 && show_get_number(v, "split_percent") == 0 &&
+           show_get_number(v, "fall_back_percent") == 0)
         v = json_next(v);
     return json_exists(v);
 }

@@ -31,6 +31,12 @@ struct run {
     struct handshake_answer answers[HANDSHAKES_TURN_MAX];
 };
 
+struct hello_queue {
+    struct hello *items;
+    size_t capacity; // of `items`, which grows
+    struct ring ring;
+};
+
 struct handshakes {
     struct handshakes_options options;
     struct v2_keys keys;
@@ -40,9 +46,7 @@ struct handshakes {
     struct net_lane *lane;
     // Hellos wait here, not in the lane: the loop takes a few per turn, and skips the sessions that
     // have closed meanwhile.
-    struct hello *waiting;
-    size_t capacity; // of `waiting`, which grows
-    struct ring ring;
+    struct hello_queue of_owner, of_guests;
     struct wall_time now; // of the latest hello
     struct run run;
     bool is_running;
@@ -105,13 +109,12 @@ static void give_keys(struct run *run, const struct v2_keys *keys)
 }
 
 // Takes the oldest hellos of open sessions.
-static void fill_run(struct handshakes *handshakes, struct run *run)
+static void fill_run(struct handshakes *handshakes, struct hello_queue *queue, struct run *run)
 {
     const struct handshakes_options *options = &handshakes->options;
     run->now = handshakes->now;
-    while (handshakes->ring.count > 0 && run->count < HANDSHAKES_TURN_MAX) {
-        const struct hello *hello =
-            &handshakes->waiting[ring_pop(&handshakes->ring, handshakes->capacity)];
+    while (queue->ring.count > 0 && run->count < HANDSHAKES_TURN_MAX) {
+        const struct hello *hello = &queue->items[ring_pop(&queue->ring, queue->capacity)];
         if (options->is_open(options->context, hello->session))
             run->hellos[run->count++] = *hello;
     }
@@ -125,9 +128,11 @@ static void start(struct handshakes *handshakes)
     if (handshakes->has_new_keys)
         give_keys(run, &handshakes->keys);
     handshakes->has_new_keys = false;
-    if (handshakes->ring.count == 0 && run->stock.count == V2_KEY_STOCK_MAX)
+    if (handshakes->of_owner.ring.count + handshakes->of_guests.ring.count == 0 &&
+        run->stock.count == V2_KEY_STOCK_MAX)
         return;
-    fill_run(handshakes, run);
+    fill_run(handshakes, &handshakes->of_owner, run);
+    fill_run(handshakes, &handshakes->of_guests, run);
     const struct net_task task = {
         .run = run_work, .done = on_done, .context = handshakes, .data = run};
     // Fails only without a thread. The hellos then wait for the next one, or for the end of their
@@ -135,16 +140,16 @@ static void start(struct handshakes *handshakes)
     handshakes->is_running = net_lane_submit(handshakes->lane, &task);
 }
 
-bool handshakes_add(struct handshakes *handshakes, uint64_t session,
+bool handshakes_add(struct handshakes *handshakes, uint64_t session, bool is_guest,
                     const uint8_t hello[V2_NOISE_HELLO_SIZE], struct now now)
 {
-    if (handshakes->ring.count == HANDSHAKES_WAITING_MAX)
+    struct hello_queue *queue = is_guest ? &handshakes->of_guests : &handshakes->of_owner;
+    if (queue->ring.count == HANDSHAKES_WAITING_MAX)
         return false;
-    if (handshakes->ring.count == handshakes->capacity)
-        handshakes->waiting = ring_grow(&handshakes->ring, handshakes->waiting,
-                                        &handshakes->capacity, sizeof(*handshakes->waiting));
-    struct hello *waiting =
-        &handshakes->waiting[ring_push(&handshakes->ring, handshakes->capacity)];
+    if (queue->ring.count == queue->capacity)
+        queue->items =
+            ring_grow(&queue->ring, queue->items, &queue->capacity, sizeof(*queue->items));
+    struct hello *waiting = &queue->items[ring_push(&queue->ring, queue->capacity)];
     waiting->session = session;
     memcpy(waiting->bytes, hello, V2_NOISE_HELLO_SIZE);
     handshakes->now = now.wall;
@@ -193,7 +198,8 @@ void handshakes_free(struct handshakes *handshakes)
     if (handshakes == nullptr)
         return;
     (void)net_lane_free(handshakes->lane, NET_LANE_FOREVER);
-    free(handshakes->waiting);
+    free(handshakes->of_owner.items);
+    free(handshakes->of_guests.items);
     memory_free_secret(handshakes, sizeof(*handshakes));
 }
 

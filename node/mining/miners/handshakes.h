@@ -24,7 +24,8 @@ struct handshakes_options {
     struct net_loop *loop;
     const struct env *env;      // copied; its random numbers are also used on that thread
     const struct v2_keys *keys; // copied
-    // Called on the loop, in the order of handshakes_add. `answer` and `keys` are borrowed.
+    // Called on the loop, in the order of handshakes_add, but for guests only while none of the
+    // owner's miners waits. `answer` and `keys` are borrowed.
     void (*answered)(void *context, uint64_t session, const uint8_t answer[V2_NOISE_ANSWER_SIZE],
                      const struct v2_noise_keys *keys);
     // False if the client has left. Its handshake is then not computed.
@@ -36,8 +37,8 @@ struct handshakes *handshakes_new(const struct handshakes_options *options);
 void handshakes_free(struct handshakes *handshakes);
 
 // Queues a handshake; `answered` is called later if the session is still open. Returns false if the
-// queue is full; the caller then closes the connection.
-bool handshakes_add(struct handshakes *handshakes, uint64_t session,
+// queue is full; the caller then closes the connection. Guests have a queue of their own.
+bool handshakes_add(struct handshakes *handshakes, uint64_t session, bool is_guest,
                     const uint8_t hello[V2_NOISE_HELLO_SIZE], struct now now);
 // Uses these keys for further handshakes; connected miners are not affected. False if they are the
 // present ones.

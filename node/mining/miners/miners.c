@@ -13,6 +13,7 @@
 #include "node/io/net/tls_stream.h"
 #include "node/io/net/turn.h"
 #include "node/io/net/writers.h"
+#include "node/io/start_check.h"
 #include "node/mining/miners/own_shares.h"
 #include "node/mining/stopwatch.h"
 #include "node/mining/swarm/bans.h"
@@ -33,6 +34,7 @@ struct miner_socket {
     struct node_miners *miners;
     struct net_connection *connection;
     bool is_paused; // by the engine, which must receive nothing meanwhile
+    bool is_guest;
 };
 
 static struct miner_socket *find_socket(const struct node_miners *miners, uint64_t session)
@@ -112,7 +114,8 @@ static void on_first_received(void *context, struct net_connection *connection, 
     const struct node_miners *miners = socket->miners;
     // If this fails, the engine refuses the client with advice.
     if (v2_detect(data, size) == V2_DETECTED_TLS && miners->tls != nullptr &&
-        miners_tls_begin(miners->tls, miners->certificate, connection, data, size))
+        miners_tls_begin(miners->tls, miners->certificate, socket->is_guest, connection, data,
+                         size))
         return;
     on_received(context, connection, data, size);
 }
@@ -123,10 +126,15 @@ static const struct net_connection_events first_events = {
     .closed = on_closed,
 };
 
-static void fill_peer(const struct net_connection *connection, struct stratum_peer *peer)
+// The port at which a miner has arrived.
+enum port { PORT_OWNER, PORT_CUSTOMERS, PORT_PEERS };
+
+static void fill_peer(const struct net_connection *connection, enum port port,
+                      struct stratum_peer *peer)
 {
     const struct net_address *address = net_connection_peer(connection);
-    *peer = (struct stratum_peer){.ip = address->ip};
+    *peer = (struct stratum_peer){
+        .ip = address->ip, .is_guest = port != PORT_OWNER, .is_customer = port == PORT_CUSTOMERS};
     net_address_to_text(address, peer->text);
     // All clients of a unix socket are local and share this address. As loopback they have no
     // connection limit, and only a ban of loopback applies to them.
@@ -174,15 +182,14 @@ static void add_socket(struct miner_socket *socket)
 
 // Returns nullptr if the miner is refused. Guests get half of the descriptors, and are read last.
 static struct miner_socket *open_socket(struct node_miners *miners,
-                                        struct net_connection *connection, bool is_guest)
+                                        struct net_connection *connection, enum port port)
 {
     struct stratum_peer peer;
-    fill_peer(connection, &peer);
-    peer.is_guest = is_guest;
+    fill_peer(connection, port, &peer);
     peer.is_neighbor = is_neighbor(miners, &peer.ip);
     uint64_t session;
     enum stratum_refusal refusal =
-        is_guest && !net_connection_demote(connection)
+        peer.is_guest && !net_connection_demote(connection)
             ? STRATUM_REFUSED_FULL
             : stratum_connected(miners->stratum, &peer, net_loop_now(miners->core->loop), &session);
     if (refusal != STRATUM_CONNECTED) {
@@ -191,25 +198,47 @@ static struct miner_socket *open_socket(struct node_miners *miners,
         return nullptr;
     }
     struct miner_socket *socket = memory_new(1, sizeof(*socket));
-    *socket = (struct miner_socket){.miners = miners, .connection = connection, .session = session};
+    *socket = (struct miner_socket){
+        .miners = miners, .connection = connection, .session = session, .is_guest = peer.is_guest};
     add_socket(socket);
     return socket;
 }
 
-static void on_accepted(void *context, struct net_connection *connection)
+static void begin_socket(struct node_miners *miners, struct net_connection *connection,
+                         enum port port)
 {
-    struct miner_socket *socket = open_socket(context, connection, false);
+    struct miner_socket *socket = open_socket(miners, connection, port);
     if (socket != nullptr)
         net_connection_begin(connection, &first_events, socket);
 }
 
-static void on_starved(void *context, const struct net_connection *connection)
+static void on_accepted(void *context, struct net_connection *connection)
 {
-    struct node_miners *miners = context;
+    begin_socket(context, connection, PORT_OWNER);
+}
+
+static void on_customer_accepted(void *context, struct net_connection *connection)
+{
+    begin_socket(context, connection, PORT_CUSTOMERS);
+}
+
+static void note_starved(struct node_miners *miners, const struct net_connection *connection,
+                         enum port port)
+{
     struct stratum_peer peer;
-    fill_peer(connection, &peer);
+    fill_peer(connection, port, &peer);
     peer.is_neighbor = is_neighbor(miners, &peer.ip);
     stratum_starved(miners->stratum, &peer, net_loop_now(miners->core->loop));
+}
+
+static void on_starved(void *context, const struct net_connection *connection)
+{
+    note_starved(context, connection, PORT_OWNER);
+}
+
+static void on_customer_starved(void *context, const struct net_connection *connection)
+{
+    note_starved(context, connection, PORT_CUSTOMERS);
 }
 
 static void ignore_received(void *, struct net_connection *, const uint8_t *, size_t)
@@ -226,7 +255,7 @@ void miners_adopt(struct node_miners *miners, struct net_connection *connection,
     static const struct net_connection_events refused_events = {.received = ignore_received,
                                                                 .closed = ignore_closed};
     net_connection_hand_over(connection, &refused_events, nullptr);
-    struct miner_socket *socket = open_socket(miners, connection, true);
+    struct miner_socket *socket = open_socket(miners, connection, PORT_PEERS);
     if (socket == nullptr)
         return;
     net_connection_hand_over(connection, &connection_events, socket);
@@ -241,8 +270,13 @@ static size_t send_bytes_max(const struct pool *pool)
     return 2 * (LIMIT_SESSION_SEND_BYTES + 2 * coinbase_prefix_size_max(pool->outputs));
 }
 
+struct listener_kind {
+    const char *key, *event;
+    bool is_proxied, is_for_customers;
+};
+
 static bool listen_on(struct node_miners *miners, const struct config_list *addresses,
-                      bool is_proxied, struct error *error)
+                      const struct listener_kind *kind, struct error *error)
 {
     for (size_t i = 0; i < addresses->count; i++) {
         struct net_listen_options options = {
@@ -250,24 +284,21 @@ static bool listen_on(struct node_miners *miners, const struct config_list *addr
             // A single "[::]:3333" accepts IPv4 as well. With several addresses, each accepts its
             // own family.
             .is_ipv6_only = addresses->count > 1,
-            .is_proxied = is_proxied,
+            .is_proxied = kind->is_proxied,
             .connections_max = miners->core->config->stratum_connections + REFUSED_AT_ONCE,
             .send_bytes_max = send_bytes_max(miners->core->pool),
             .is_patient = true,
-            .accepted = on_accepted,
-            .starved = on_starved,
+            .accepted = kind->is_for_customers ? on_customer_accepted : on_accepted,
+            .starved = kind->is_for_customers ? on_customer_starved : on_starved,
             .context = miners,
             .log = miners->core->log,
         };
         struct net_listener *listener = net_listener_open(miners->core->loop, &options, error);
         if (listener == nullptr)
-            return config_error_name_key(miners->core->config,
-                                         is_proxied ? "stratum-listen-proxied" : "stratum-listen",
-                                         error);
+            return config_error_name_key(miners->core->config, kind->key, error);
         miners->listeners[miners->listeners_count] = listener;
         miners->listeners_count++;
-        log_event(miners->core->log, LOG_INFO, "stratum",
-                  is_proxied ? "listening for load balancers" : "listening for miners",
+        log_event(miners->core->log, LOG_INFO, "stratum", kind->event,
                   LOG_TEXT("address", options.address));
     }
     return true;
@@ -275,8 +306,22 @@ static bool listen_on(struct node_miners *miners, const struct config_list *addr
 
 bool miners_listen(struct node_miners *miners, struct error *error)
 {
-    return listen_on(miners, &miners->core->config->stratum_listen, false, error) &&
-           listen_on(miners, &miners->core->config->stratum_listen_proxied, true, error);
+    static const struct listener_kind own = {.key = "stratum-listen",
+                                             .event = "listening for miners"},
+                                      proxied = {"stratum-listen-proxied",
+                                                 "listening for load balancers",
+                                                 .is_proxied = true},
+                                      customers = {"stratum-listen-customers",
+                                                   "listening for customers",
+                                                   .is_for_customers = true};
+    const struct config *config = miners->core->config;
+    struct stratum_fee fee = {.percent = (uint8_t)config->stratum_fee};
+    if (!start_check_read_fee(config, miners->core->pool, &fee.payee, error))
+        return false;
+    stratum_set_fee(miners->stratum, &fee);
+    return listen_on(miners, &config->stratum_listen, &own, error) &&
+           listen_on(miners, &config->stratum_listen_proxied, &proxied, error) &&
+           listen_on(miners, &config->stratum_listen_customers, &customers, error);
 }
 
 void miners_close_listeners(struct node_miners *miners)
@@ -353,7 +398,9 @@ static void on_handshake_wanted(void *context, uint64_t session,
 {
     struct node_miners *miners = context;
     struct now now = net_loop_now(miners->core->loop);
-    if (!handshakes_add(miners->handshakes, session, hello, now))
+    const struct miner_socket *socket = find_socket(miners, session);
+    bool is_guest = socket != nullptr && socket->is_guest;
+    if (!handshakes_add(miners->handshakes, session, is_guest, hello, now))
         stratum_handshaken(miners->stratum, session, nullptr, nullptr, now);
 }
 
@@ -447,6 +494,7 @@ bool miners_take_over(struct node_miners *miners, const struct miners_connection
     struct stratum_restored session = stratum_find_restored(miners->stratum, passed->session);
     if (is_neighbor(miners, &session.ip))
         stratum_restore_neighbor(miners->stratum, passed->session);
+    socket->is_guest = session.is_guest;
     if (session.is_guest)
         (void)net_connection_demote(connection); // it has its descriptor already
     net_connection_begin(connection, session.may_begin_tls ? &first_events : &connection_events,

@@ -45,7 +45,7 @@ struct node_miners {
     // State
     struct devices *devices; // nullptr unless configured
     struct heat heat;
-    struct net_listener *listeners[2 * CONFIG_LIST_MAX];
+    struct net_listener *listeners[3 * CONFIG_LIST_MAX];
     size_t listeners_count;
     struct home_address home;
     struct net_addresses addresses; // of this machine
@@ -69,7 +69,8 @@ bool miners_open(struct node_miners *miners, struct error *error);
 // Loads which addresses may use a fixed user at fall-back pools. Call it once the books are open.
 bool miners_load_payees(struct node_miners *miners, struct error *error);
 void miners_close(struct node_miners *miners);
-// Used by a reload and at shutdown; existing connections stay open.
+// Used by a reload and at shutdown; existing connections stay open. The fee belongs to its port, so
+// miners_listen sets it, too.
 bool miners_listen(struct node_miners *miners, struct error *error);
 void miners_close_listeners(struct node_miners *miners);
 void miners_set_limits(struct node_miners *miners);

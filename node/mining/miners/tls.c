@@ -22,7 +22,8 @@ struct miners_tls {
     const struct config *config;
     struct net_loop *loop;
     struct log *log;
-    struct tls_server *server;
+    // Each server has its own queue, so the owner's handshakes never wait behind those of guests.
+    struct tls_server *server, *guests_server;
     struct tls_identity *certificate; // made by this node
     // `certificate` extended to `names`; nullptr before the first handshake.
     struct tls_identity *served;
@@ -115,14 +116,14 @@ static const char *const advice[TLS_REFUSALS_COUNT] = {
         "stratum+tcp://, or set http-tls-cert to a certificate with an RSA key",
 };
 
-static void on_refused(void *context, const struct net_connection *connection,
-                       enum tls_refusal refusal, const char *reason)
+static void log_refused(struct miners_tls *tls, bool is_guest,
+                        const struct net_connection *connection, enum tls_refusal refusal,
+                        const char *reason)
 {
-    struct miners_tls *tls = context;
     struct mono_time now = net_loop_now(tls->loop).mono;
     const char *what_to_do = advice[refusal];
     char peer[NET_ADDRESS_TEXT_SIZE];
-    bool is_loud = what_to_do != nullptr && now.ms >= tls->log_again_at[refusal].ms;
+    bool is_loud = !is_guest && what_to_do != nullptr && now.ms >= tls->log_again_at[refusal].ms;
     if (is_loud)
         tls->log_again_at[refusal] = mono_after(now, LOG_AGAIN_MS);
     net_address_to_text(net_connection_peer(connection), peer);
@@ -131,11 +132,24 @@ static void on_refused(void *context, const struct net_connection *connection,
               LOG_TEXT("what_to_do", what_to_do == nullptr ? "" : what_to_do));
 }
 
-bool miners_tls_begin(struct miners_tls *tls, struct tls_identity *dashboard,
+static void on_refused(void *context, const struct net_connection *connection,
+                       enum tls_refusal refusal, const char *reason)
+{
+    log_refused(context, false, connection, refusal, reason);
+}
+
+static void on_guest_refused(void *context, const struct net_connection *connection,
+                             enum tls_refusal refusal, const char *reason)
+{
+    log_refused(context, true, connection, refusal, reason);
+}
+
+bool miners_tls_begin(struct miners_tls *tls, struct tls_identity *dashboard, bool is_guest,
                       struct net_connection *connection, const uint8_t *data, size_t size)
 {
-    return tls_stream_begin(tls->server, dashboard != nullptr ? dashboard : served_identity(tls),
-                            connection, data, size);
+    return tls_stream_begin(is_guest ? tls->guests_server : tls->server,
+                            dashboard != nullptr ? dashboard : served_identity(tls), connection,
+                            data, size);
 }
 
 struct miners_tls *miners_tls_new(struct net_loop *loop, struct log *log,
@@ -147,11 +161,12 @@ struct miners_tls *miners_tls_new(struct net_loop *loop, struct log *log,
     tls->loop = loop;
     tls->log = log;
     tls->server = tls_server_new(loop, on_refused, tls);
+    tls->guests_server = tls_server_new(loop, on_guest_refused, tls);
     snprintf(path, sizeof(path), "%s/%s", config->data, MINERS_TLS_FILE_NAME);
     bool has_file = read_certificate(tls, path);
     if (tls->certificate == nullptr)
         make_certificate(tls, path, !has_file);
-    if (tls->certificate != nullptr && tls->server != nullptr)
+    if (tls->certificate != nullptr && tls->server != nullptr && tls->guests_server != nullptr)
         return tls;
     miners_tls_free(tls);
     return nullptr;
@@ -162,6 +177,7 @@ void miners_tls_free(struct miners_tls *tls)
     if (tls == nullptr)
         return;
     tls_server_free(tls->server);
+    tls_server_free(tls->guests_server);
     tls_identity_unref(tls->served);
     tls_identity_unref(tls->certificate);
     free(tls);

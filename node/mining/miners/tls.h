@@ -23,7 +23,7 @@ void miners_tls_free(struct miners_tls *tls); // reset its connections first; ac
 void miners_tls_certificate(const struct miners_tls *tls, char out[MINERS_TLS_PEM_SIZE]);
 // Adds TLS to a connection (tls_stream.h) that begins with these bytes of a TLS client, with the
 // certificate of the dashboard if there is one. False if TLS is not available.
-bool miners_tls_begin(struct miners_tls *tls, struct tls_identity *dashboard,
+bool miners_tls_begin(struct miners_tls *tls, struct tls_identity *dashboard, bool is_guest,
                       struct net_connection *connection, const uint8_t *data, size_t size);
 
 #endif

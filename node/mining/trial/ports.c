@@ -99,6 +99,7 @@ static bool listens_at(const struct config_list *addresses, const struct ip *ip,
 static bool serves_miners_at(const struct config *config, const struct ip *ip, uint16_t port)
 {
     return listens_at(&config->stratum_listen, ip, port) ||
+           listens_at(&config->stratum_listen_customers, ip, port) ||
            (config->stratum_public && listens_at(&config->peer_listen, ip, port));
 }
 

@@ -16,12 +16,13 @@
 // part of the pool. If the address also mines at large nodes, a small node would otherwise wait too
 // long for a share.
 static uint8_t choose_shift(const struct node_work *work, const struct mint *mint,
-                            const struct stratum_job_request *request, bool is_proof)
+                            const struct stratum_job_request *request, const struct payee *payee,
+                            bool is_proof)
 {
     struct grain_wish wish = {.hashrate = request->hashrate,
                               .difficulty_min = request->difficulty_min};
     if (!is_proof) {
-        wish.part = address_parts_get(&work->parts, &request->payee->payout);
+        wish.part = address_parts_get(&work->parts, &payee->payout);
         wish.window_links = work->parts.window_links;
     }
     return grain_shift_choose(work->core->pool, mint, &wish);
@@ -74,7 +75,11 @@ bool jobs_commitment(struct node_work *work, const struct stratum_job_request *r
         merged_log_refusal(work->merged);
         return false;
     }
-    const struct payee paid = jobs_payee(base, request->payee);
+    // No fee is taken from a job whose block pays only its finder.
+    commitment->is_fee =
+        request->fee_payee != nullptr && !request->is_solo && !mint->is_alone && !mint->is_solo;
+    const struct payee *payee = commitment->is_fee ? request->fee_payee : request->payee;
+    const struct payee paid = jobs_payee(base, payee);
     // A daemon with other rules may have fast blocks before the pool.
     bool is_fast = pace_is_fast(mint->pace, mint->height) || work_disagrees(work);
     if (request->is_solo || mint->is_alone) {
@@ -84,9 +89,9 @@ bool jobs_commitment(struct node_work *work, const struct stratum_job_request *r
     }
     // Shares with a team tag do not identify the node, so some jobs carry the node tag as proof.
     bool is_proof = swarm_wants_proof(work->swarm) && ++work->jobs_made % JOBS_PER_PROOF == 0;
-    commitment->tag = is_proof ? 0 : team_to_number(request->team);
-    commitment->grain_shift = choose_shift(work, mint, request, is_proof);
-    jobs_share_info(base, request->payee, commitment, &info);
+    commitment->tag = is_proof || commitment->is_fee ? 0 : team_to_number(request->team);
+    commitment->grain_shift = choose_shift(work, mint, request, payee, is_proof);
+    jobs_share_info(base, payee, commitment, &info);
     commitment->share_info_hash = share_info_hash(&info);
     commitment->grain_target = mint_grain_target(mint, commitment->grain_shift);
     commitment->surge_shift = surge_job_shift(&work->surge, &commitment->grain_target,

@@ -181,6 +181,7 @@ static void begin_page(const struct view *view, const struct connect_question *q
     *page = (struct view_connect){.algorithm = pow_algorithm(view->pool->chain->pow)->name,
                                   .has_aux_daemon = view_mines_coin(view, COIN_AUX),
                                   .is_aux_refused = work_refuses_both_coins(&view->mining->work),
+                                  .is_visitor = !question->is_private,
                                   .question = question,
                                   .now = view_now(view)};
     page->is_self_signed = miners->certificate == nullptr && miners->tls != nullptr;

@@ -38,7 +38,7 @@ struct view_connect {
     const char *aux_name, *aux_beginnings, *aux_key;
     char own_ip[IP_TEXT_SIZE];
     bool has_segwit, has_cashaddr;
-    bool has_aux, has_aux_daemon, is_aux_refused, is_local_only, is_self_signed;
+    bool has_aux, has_aux_daemon, is_aux_refused, is_local_only, is_self_signed, is_visitor;
     char certificate[VIEW_CERTIFICATE_SIZE]; // the self-signed one, if miners get it
     uint64_t connections, shares, known_workers;
     size_t refusals_count;

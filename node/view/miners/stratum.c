@@ -26,13 +26,19 @@ void view_stratum(const struct view *view, struct view_stratum *stratum)
         .pause_effect = view_pause_effect(view),
         .is_drained = work_drain_reason(&view->mining->work) != nullptr,
         .workers = miner_book_count_workers(view->books->miner_book, nullptr, view_now(view)),
+        .fee_percent = view->config->stratum_fee,
         .authority_key = handshakes_view(miners->handshakes).authority,
     };
     stratum->hashrate = view_hashrate(view, nullptr, stratum->totals.hashrate_10m);
+    // The listeners for customers come last. A Unix socket has the port 0.
+    size_t of_owner =
+        view->config->stratum_listen.count + view->config->stratum_listen_proxied.count;
     for (size_t i = 0; i < miners->listeners_count; i++) {
         uint16_t port = net_listener_port(miners->listeners[i]);
-        if (port != 0) // else a Unix socket
+        if (i < of_owner && port != 0)
             stratum->ports[stratum->ports_count++] = port;
+        else if (i >= of_owner && stratum->customer_port == 0)
+            stratum->customer_port = port;
     }
     (void)host_port_parse_partly(view->config->stratum_address, stratum->host, &stratum->port,
                                  &wrong);

@@ -25,6 +25,8 @@ struct view_stratum {
     size_t ports_count;
     char host[CONFIG_HOST_SIZE]; // "" unless it is configured
     uint16_t port;               // the configured one, else the first; 0: none
+    uint16_t customer_port;      // 0: none
+    uint32_t fee_percent;        // at that port
     const char *authority_key;   // of Stratum V2
 };
 void view_stratum(const struct view *view, struct view_stratum *stratum);

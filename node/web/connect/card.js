@@ -27,7 +27,8 @@ export function makeConnect(device = '') {
  * @param {boolean} isWanted - If false, the card stays only while a visitor uses it.
  */
 export async function fillConnect(parts, stratum, isWanted) {
-    parts.card.hidden = stratum.port === null || !(isWanted || parts.form?.isInUse);
+    parts.card.hidden = (stratum.port ?? stratum.customer_port) === null ||
+        !(isWanted || parts.form?.isInUse);
     if (parts.card.hidden)
         return;
     const module = await import('./form.js').catch(() => null); // null: no connection

@@ -167,6 +167,8 @@ function makeFields(pool, chosen) {
         ...auxFields(pool), ...(isChosen ? [] : [device]),
         makeField({ name: 'worker', label: 'Device name', value: `miner${pool.known_workers + 1}`,
                     optional: true }),
+        makeField({ name: 'whose', label: 'Whose miner', value: pool.is_visitor ? 'customer' : 'own',
+                    options: [['own', 'The operator’s'], ['customer', 'A customer’s']] }),
         makeField({ name: 'host', label: 'Node’s address' }),
         make('p', { class: 'field-hint', id: 'host-advice' }),
         make('details', { class: 'field is-wide' },
@@ -324,16 +326,25 @@ export class ConnectForm {
         return device;
     }
 
+    /** @param {Stratum} stratum */
+    isForCustomer(stratum) {
+        return stratum.customer_port !== null &&
+            (stratum.port === null || this.text('whose') === 'customer');
+    }
+
     /** @param {Api['Connect']} answer @param {Stratum} stratum @returns {Setting[]} */
     settings(answer, stratum) {
+        /** @type {HTMLElement} */ (partOf(this.root, '[name="whose"]').parentElement).hidden =
+            stratum.customer_port === null || stratum.port === null;
+        const port = this.isForCustomer(stratum) ? stratum.customer_port : stratum.port;
         const device = this.showDevice(answer);
         const host = this.checkHost(answer, stratum);
         // Values for an earlier address must not stay on the page.
         const options = this.answeredPath === this.path() ? this.checkAddresses(answer) : null;
-        if (options === null || host === null || stratum.port === null)
+        if (options === null || host === null || port === null)
             return [];
         const wish = {
-            protocol: /** @type {Protocol} */ (this.text('protocol')), host, port: stratum.port,
+            protocol: /** @type {Protocol} */ (this.text('protocol')), host, port,
             name: [answer.address, this.worker()].filter(Boolean).join('.'), options,
             key: stratum.authority_key, certificate: answer.certificate, algorithm: answer.algorithm,
             hasCashAddr: answer.has_cashaddr };
@@ -346,7 +357,11 @@ export class ConnectForm {
 
     /** @param {Api['Connect']} answer @param {Stratum} stratum @returns {Generator<string>} */
     *adviceOf(answer, stratum) {
-        if (answer.is_local_only && stratum.host === null)
+        const isForCustomer = this.isForCustomer(stratum);
+        if (isForCustomer && stratum.fee_percent > 0)
+            yield `At this port, the node’s operator takes a fee of ${stratum.fee_percent} % of the ` +
+                'work for the pool. Solo mining is free.';
+        if (answer.is_local_only && stratum.host === null && !isForCustomer)
             yield 'This node accepts only miners on its own machine, because stratum-listen has ' +
                 'a local address.';
         if (answer.aux_address && !answer.has_aux_daemon)

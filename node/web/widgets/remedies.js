@@ -31,6 +31,7 @@ const REMEDIES = [
 
     // Miners
     ['stratum-listen', 'the port for miners', '#/settings/stratum-listen'],
+    ['stratum-listen-customers', 'the port for customers', '#/manual/federation'],
     ['another port (http-listen)', 'another port', '#/settings/http-listen'],
     ['connect the load balancer to an address of stratum-listen-proxied',
      'turn off the PROXY protocol in the load balancer'],

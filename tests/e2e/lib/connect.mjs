@@ -1,7 +1,7 @@
 // The card "Connect your miner", as a visitor uses it.
 
-/** Fills the form. answers: address, aux_address, worker, host (texts); device, protocol, mode
- *  (values of the lists, such as "antminer-l", "v2", "solo"); no_aux (true or false). */
+/** Fills the form. answers: address, aux_address, worker, host (texts); device, protocol, mode,
+ *  whose (values of the lists, such as "antminer-l", "v2", "solo"); no_aux (true or false). */
 export async function fillConnect(watched, answers) {
     for (const [name, value] of Object.entries(answers)) {
         const field = watched.page.locator(`#connect [name="${name}"]`);
@@ -11,7 +11,7 @@ export async function fillConnect(watched, answers) {
             await fold.locator('summary').click();
         if (typeof value === 'boolean')
             await field.setChecked(value);
-        else if (['device', 'protocol', 'mode'].includes(name))
+        else if (['device', 'protocol', 'mode', 'whose'].includes(name))
             await field.selectOption(value);
         else
             await field.fill(value);

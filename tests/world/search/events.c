@@ -568,14 +568,21 @@ static void send_stray(struct stage *stage, struct site *site, const struct plan
         rig_dial(site->stray);
 }
 
-// Guests log in at the port for peers, never hash, and take each place that becomes free.
+// Guests log in at the ports for peers and for customers, never hash, and take each place that
+// becomes free. Customers come from the site itself, because its router does not forward their
+// port.
 static void send_guests(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     for (size_t i = 0; i < STAGE_PLACES; i++) {
         if (site->guests[i] == nullptr) {
             const char *name = world_text(stage->world, "guest%zu", i);
-            const struct rig_options options = {
+            struct rig_options options = {
                 .name = name, .host = name, .port = stage_outside_port(stage, site)};
+            if (i % 2 == 1)
+                options = (struct rig_options){.name = name,
+                                               .host = site->name,
+                                               .port = STAGE_CUSTOMER_PORT,
+                                               .protocol = i == 1 ? RIG_V2_EXTENDED : RIG_V1};
             site->guests[i] = rig_new(site->node, &options);
         }
         if (!lasts(stage, event))

@@ -195,7 +195,7 @@ struct plan plan_draw(struct plan_origin origin);
 // 2 with merged mining, else 1.
 unsigned plan_coins(const struct plan *plan);
 enum router_habit plan_habit(const struct plan *plan, unsigned site);
-// True if the site's node has stratum-public.
+// True if the site's node has stratum-public, and a port for customers with a fee.
 bool plan_serves_guests(const struct plan *plan, unsigned site);
 // True if the site's owner leaves borrow-templates unset while the node is to borrow.
 bool plan_borrows_by_default(const struct plan *plan, unsigned site);

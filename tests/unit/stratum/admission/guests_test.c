@@ -225,3 +225,41 @@ UNIT_TEST(guests_get_half_of_the_answers_that_wait_for_the_disk)
     assert_int_equal(rig->stratum->answers.order.count, 32769);
     rig_free(rig);
 }
+
+UNIT_TEST(channels_of_customers_get_half_and_give_way)
+{
+    struct rig *rig = start(rig_new("regtest"), 6);
+    rig->is_guest = rig->is_customer = true;
+    struct rig_v2 *proxy = rig_v2_open(rig, "proxy", 0);
+    for (int i = 0; i < 3; i++)
+        rig_v2_channel(proxy, V2_OPEN_STANDARD_CHANNEL, RIG_ADDRESS);
+    rig->now.mono.ms += 121000; // Its own connection has now been idle long enough to give way.
+    rig_v2_expect_refused(proxy, V2_OPEN_STANDARD_CHANNEL, RIG_ADDRESS, "too-many-channels");
+    rig_pass_on(rig, nullptr);
+    assert_int_equal(rig_totals(rig).sessions_of_guests, 3);
+    rig->is_customer = false;
+    for (int i = 0; i < 3; i++)
+        log_in(rig, OWNER);
+    rig_assert_open(rig, proxy->session);
+    log_in(rig, OWNER);
+    rig_assert_closed(rig, proxy->session, STRATUM_CLOSE_GAVE_WAY);
+    assert_int_equal(rig_totals(rig).sessions_of_guests, 0);
+    rig_v2_free(proxy);
+    rig_free(rig);
+}
+
+UNIT_TEST(customer_is_told_each_new_fee_once)
+{
+    struct rig *rig = start(rig_new("regtest"), 4);
+    uint64_t guest = log_in(rig, GUEST).session;
+    rig->is_customer = true;
+    uint64_t customer = log_in(rig, GUEST).session;
+    for (uint8_t i = 0; i < 4; i++) {
+        rig_pass_on(rig, nullptr);
+        stratum_set_fee(rig->stratum, &(struct stratum_fee){.percent = 2 + i / 2});
+        rig_work(rig, 10 + i, true);
+        assert_int_equal(rig_count(rig_take(rig, customer), "client.show_message"), i % 2 == 0);
+        assert_int_equal(rig_count(rig_take(rig, guest), "client.show_message"), 0);
+    }
+    rig_free(rig);
+}

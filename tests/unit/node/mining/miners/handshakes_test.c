@@ -89,7 +89,8 @@ static void say_hello(struct fixture *fixture, size_t client)
 {
     struct v2_key *key = &fixture->clients[client].key;
     v2_key_init(key, &fixture->env);
-    assert_true(handshakes_add(fixture->handshakes, client + 1, key->encoded.bytes, fixture->now));
+    assert_true(
+        handshakes_add(fixture->handshakes, client + 1, false, key->encoded.bytes, fixture->now));
 }
 
 // Finishes the handshake as a client with the authority key in its settings.
@@ -186,12 +187,26 @@ UNIT_TEST(client_that_left_costs_nothing, set_up, tear_down)
     finish(fixture, HELLOS - 1);
 }
 
+// on_answered checks the order. The first run of the lane has begun before any hello.
+UNIT_TEST(owner_is_answered_before_guests_that_came_earlier, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    static const uint8_t hello[V2_NOISE_HELLO_SIZE];
+    for (uint64_t session = 2; session <= 9; session++)
+        assert_true(handshakes_add(fixture->handshakes, session, true, hello, fixture->now));
+    say_hello(fixture, 0);
+    net_loop_run(fixture->loop);
+    assert_int_equal(fixture->answered, 9);
+}
+
 UNIT_TEST(full_queue_refuses_and_ends_with_the_node, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const uint8_t hello[V2_NOISE_HELLO_SIZE];
     size_t accepted = 0;
-    while (handshakes_add(fixture->handshakes, accepted + 1, hello, fixture->now))
+    while (handshakes_add(fixture->handshakes, 1, true, hello, fixture->now))
+        continue; // Guests fill only their own queue.
+    while (handshakes_add(fixture->handshakes, accepted + 1, false, hello, fixture->now))
         accepted++;
     assert_int_equal(accepted, HANDSHAKES_WAITING_MAX);
     handshakes_free(fixture->handshakes);
