@@ -257,6 +257,11 @@ const struct command command_table[] = {
      .examples = "# Save the evidence for a block\n"
                  "shoal evidence 912345 > block.json\n",
      .keys = COMMAND_KEYS_DATA, .options = json_option, .run = command_query},
+    {"events", COMMAND_GROUP_ASK, "", "list what has happened",
+     .description = "Stopped workers, problems, blocks, payments and daily summaries, the newest "
+                    "first. The node keeps its last 1,000 notifications, even if it has no "
+                    "receiver for them.\n\n" JSON_HELP,
+     .keys = COMMAND_KEYS_DATA, .options = json_option, .run = command_query},
     {"luck", COMMAND_GROUP_ASK, "", "compare the pool's blocks with the expected number",
      .description = "For the last day, the last week and all known history. At 100 %, the pool "
                     "found as many blocks as expected.\n\n" JSON_HELP,

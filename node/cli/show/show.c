@@ -46,6 +46,7 @@ static const struct {
     {"payouts", show_payouts, ""},
     {"payments", show_payments, ""},
     {"statement", show_statement, ""},
+    {"notified", show_events, nullptr},
     {"luck", show_luck, ""},
     {"template", show_template, ""},
     {"standings", show_standings, ""},

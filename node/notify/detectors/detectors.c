@@ -85,6 +85,7 @@ bool detectors_save(struct detectors *detectors, struct buffer *out)
     detector_money_save(detectors->money, &codec);
     detector_workers_save(detectors->workers, &codec);
     detector_money_open_fields(&codec, detectors->money);
+    detector_money_save_times(detectors->money, &codec);
     return codec_is_ok(&codec);
 }
 
@@ -103,6 +104,8 @@ void detectors_load(struct detectors *detectors, const void *record, size_t size
     detectors->has_changed |= is_restored;
     if (codec_has_more(&codec))
         detector_money_open_fields(&codec, detectors->money);
+    if (codec_has_more(&codec))
+        detector_money_load_times(detectors->money, &codec);
 }
 
 void detectors_change_pool(struct detectors *detectors, struct now now)

@@ -1,4 +1,5 @@
 #include "node/notify/detectors/money.h"
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,7 +11,10 @@
 #include "node/view/money/earnings.h"
 #include "node/view/money/news.h"
 #include "node/view/money/payments.h"
+#include "node/view/money/wait.h"
 #include "node/view/miners/workers.h"
+#include "node/view/problems/verdict.h"
+#include "node/view/work/hashrate.h"
 
 #define DAY_S        86400
 #define SUMMARY_HOUR 8 // local time
@@ -18,6 +22,10 @@
 #define RECORD_MS (INT64_C(3) * DAY_S * 1000)
 // Blocks in quick succession, as on a test chain, are one event.
 #define PAUSE_MS (INT64_C(10) * 60 * 1000)
+// Where an address works is sampled once a minute, and saved after ten minutes away from the pool.
+#define SAMPLE_MS  60000
+#define UNSAVED_MS (10 * SAMPLE_MS)
+#define NAMES_MAX  12 // of the stopped workers of an address: more than a message shows
 
 // One payout address.
 struct payee_day {
@@ -27,7 +35,9 @@ struct payee_day {
     struct wall_time best_at;
     // Since the last summary, by coin
     uint64_t sats[COINS_COUNT], payments;
-    uint64_t look; // number of the last look that found the address
+    uint64_t solo_ms, foreign_ms; // since the last summary, too
+    size_t fact;                  // while a summary is made: its index plus one, or 0 without one
+    uint64_t look;                // number of the last look that found the address
 };
 
 struct facts {
@@ -61,6 +71,9 @@ struct detector_money {
     struct coin_progress progress[COINS_COUNT];
     char coins[COINS_COUNT][12]; // names, known from the first payment on
     int64_t summary_day;         // local day of the last summary
+    bool has_sampled;
+    struct mono_time sampled_at;
+    int64_t unsaved_ms; // of samples that have found an address away from the pool
     bool has_changed;
 };
 
@@ -121,14 +134,20 @@ static bool begins_pause(const struct facts *facts)
 }
 
 // Reports the facts, if any, and frees them.
-static void notify(struct money_check *check, struct facts *facts, const char *kind)
+static void notify_of(struct money_check *check, struct facts *facts, struct notify_event event)
 {
-    struct notify_event event = {
-        .kind = kind, .at = check->look->now.wall, .facts = facts->items, .count = facts->count};
+    event.at = check->look->now.wall;
+    event.facts = facts->items;
+    event.count = facts->count;
     if (event.count > 0)
         check->detector->happened(check->detector->context, &event);
     free(facts->items);
     *facts = (struct facts){.items = nullptr};
+}
+
+static void notify(struct money_check *check, struct facts *facts, const char *kind)
+{
+    notify_of(check, facts, (struct notify_event){.kind = kind});
 }
 
 static void add_news(struct facts *facts, const struct view_news *payment)
@@ -409,15 +428,59 @@ static void see_best(void *context, const struct view_miner *miner)
     payee->best_at = miner->book.figures.best_at;
 }
 
+struct time_sample {
+    struct money_check *check;
+    int64_t length_ms;
+    bool has_added;
+};
+
+// A miner that divides its time counts with its part.
+static void see_time(void *context, const struct view_miner *miner)
+{
+    struct time_sample *sample = context;
+    if (miner->book.connections == 0)
+        return;
+    struct payee_day *payee = payee_of(sample->check->detector, &miner->book.payout);
+    struct view_hashrate parts = view_hashrate(sample->check->look->view, &payee->payout, 1);
+    payee->solo_ms += (uint64_t)(fmax(parts.solo, 0) * (double)sample->length_ms);
+    payee->foreign_ms += (uint64_t)(fmax(1 - parts.here, 0) * (double)sample->length_ms);
+    sample->has_added |= parts.solo > 0 || parts.here < 1;
+}
+
+static void sample_time(struct money_check *check)
+{
+    struct detector_money *detector = check->detector;
+    const struct now now = check->look->now;
+    struct time_sample sample = {check, now.mono.ms - detector->sampled_at.ms, false};
+    if (detector->has_sampled && sample.length_ms < SAMPLE_MS)
+        return;
+    if (detector->has_sampled && sample.length_ms < UNSAVED_MS) // else the machine has slept
+        view_each_address(check->look->view, now, see_time, &sample);
+    detector->has_sampled = true;
+    detector->sampled_at = now.mono;
+    detector->unsaved_ms += sample.has_added ? sample.length_ms : 0;
+    detector->has_changed |= detector->unsaved_ms >= UNSAVED_MS;
+}
+
+static uint32_t whole_minutes_s(uint64_t ms)
+{
+    return (uint32_t)(ms / 60000 * 60);
+}
+
 static void see_day(void *context, const struct view_miner *miner)
 {
     struct money_check *check = context;
     struct payee_day *payee = payee_of(check->detector, &miner->book.payout);
     uint64_t workers =
         miner->workers_mining + miner->workers.of[WORKER_SILENT] + miner->workers.of[WORKER_AWAY];
+    uint64_t solo_ms = payee->solo_ms, foreign_ms = payee->foreign_ms;
+    payee->solo_ms = payee->foreign_ms = payee->fact = 0;
     if (workers == 0 && payee->payments == 0)
         return;
     struct notify_fact *fact = add_fact(&check->facts, &miner->book.payout);
+    payee->fact = check->facts.count;
+    fact->solo_s = whole_minutes_s(solo_ms);
+    fact->foreign_s = whole_minutes_s(foreign_ms);
     fact->is_guest = miner->book.is_guest;
     fact->workers = workers;
     fact->mining = miner->workers_mining;
@@ -433,6 +496,51 @@ static void see_day(void *context, const struct view_miner *miner)
     payee->sats[COIN_OWN] = payee->sats[COIN_AUX] = payee->payments = 0;
 }
 
+// As in the verdict, a guest that uses an address of the owner is none of his workers.
+static void see_worker(void *context, const struct view_worker *worker)
+{
+    struct money_check *check = context;
+    bool is_stopped = worker->book.activity == ACTIVITY_STOPPED;
+    size_t number =
+        is_stopped || worker->is_slow ? payee_of(check->detector, worker->payout)->fact : 0;
+    struct notify_fact *day = number == 0 ? nullptr : &check->facts.items[number - 1];
+    if (day == nullptr || day->is_guest != worker->book.is_guest)
+        return;
+    day->slow += worker->is_slow;
+    if (!is_stopped || day->stopped++ >= NAMES_MAX)
+        return;
+    struct notify_fact *fact = add_fact(&check->facts, worker->payout);
+    fact->is_stopped_worker = true;
+    fact->is_guest = worker->book.is_guest;
+    snprintf(fact->name, sizeof(fact->name), "%s", worker->book.name);
+}
+
+static struct notify_verdict verdict_of(const struct view_verdict *verdict)
+{
+    return (struct notify_verdict){verdict->label, verdict->title.text,
+                                   strcmp(verdict->severity, "ok") == 0, verdict->is_alert};
+}
+
+static void send_summary(struct money_check *check)
+{
+    const struct view *view = check->look->view;
+    struct view_verdict verdict, shown;
+    view_verdict(view, true, &verdict);
+    view_verdict(view, false, &shown);
+    view_each_miner(view, check->look->now, see_day, check);
+    for (size_t i = 0; i < check->facts.count; i++)
+        check->facts.items[i].has_alert = shown.is_alert;
+    const struct view_step step = {&(struct worker_place){}, VIEW_WORKERS_AT_ONCE, check->look->now,
+                                   false};
+    while (view_next_workers(view, &step, see_worker, check) == step.most) {
+    }
+    notify_of(check, &check->facts,
+              (struct notify_event){.kind = "summary",
+                                    .verdict = verdict_of(&verdict),
+                                    .public_verdict = verdict_of(&shown),
+                                    .wait_s = view_expected_wait(view, nullptr)});
+}
+
 static void look_for_summary(struct money_check *check, int64_t zone_s)
 {
     struct detector_money *detector = check->detector;
@@ -444,10 +552,8 @@ static void look_for_summary(struct money_check *check, int64_t zone_s)
     bool is_news = detector->summary_day != 0 && day > detector->summary_day;
     detector->summary_day = day;
     detector->has_changed = true;
-    if (!is_news)
-        return;
-    view_each_miner(check->look->view, check->look->now, see_day, check);
-    notify(check, &check->facts, "summary");
+    if (is_news)
+        send_summary(check);
 }
 
 static void look_at_coin(struct money_check *check, enum coin coin)
@@ -474,6 +580,7 @@ void detector_money_look(struct detector_money *detector, const struct look *loo
     for (size_t i = 0; i < check.facts.count; i++)
         check.facts.items[i].usual = difficulty;
     notify(&check, &check.facts, "best_share");
+    sample_time(&check);
     look_for_summary(&check, zone_s);
     // Remove addresses that the node has forgotten: strangers can invent any number. The sums of
     // an earlier pool's miner wait for its return.
@@ -489,6 +596,7 @@ void detector_money_look(struct detector_money *detector, const struct look *loo
 void detector_money_flush(struct detector_money *detector, const struct look *look)
 {
     struct money_check check = {.detector = detector, .look = look};
+    detector->has_changed |= detector->unsaved_ms > 0;
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         struct coin_progress *progress = &detector->progress[coin];
         progress->blocks_from = progress->payments_from = look->now.mono;
@@ -582,4 +690,35 @@ void detector_money_open_fields(struct codec *codec, struct detector_money *dete
 {
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
         open_news_fields(codec, &detector->progress[coin].open);
+}
+
+// False at the end of the list, which is an empty script.
+static bool time_fields(struct codec *codec, struct payee_day *payee)
+{
+    codec_script_or_none(codec, "payout", &payee->payout);
+    if (payee->payout.size == 0)
+        return false;
+    codec_u64(codec, "solo_ms", &payee->solo_ms);
+    codec_u64(codec, "foreign_ms", &payee->foreign_ms);
+    return codec_is_ok(codec);
+}
+
+void detector_money_save_times(struct detector_money *detector, struct codec *codec)
+{
+    size_t cursor = 0;
+    for (struct payee_day *payee; (payee = map_next(detector->payees, &cursor)) != nullptr;) {
+        if (payee->solo_ms + payee->foreign_ms > 0)
+            time_fields(codec, payee);
+    }
+    time_fields(codec, &(struct payee_day){});
+    detector->unsaved_ms = 0;
+}
+
+void detector_money_load_times(struct detector_money *detector, struct codec *codec)
+{
+    for (struct payee_day saved = {}; time_fields(codec, &saved);) {
+        struct payee_day *payee = payee_of(detector, &saved.payout);
+        payee->solo_ms = saved.solo_ms;
+        payee->foreign_ms = saved.foreign_ms;
+    }
 }

@@ -29,8 +29,11 @@ struct paid_marks *detector_money_marks(struct detector_money *detector, enum co
 bool detector_money_has_changed(struct detector_money *detector);
 void detector_money_save(struct detector_money *detector, struct codec *codec);
 void detector_money_load(struct detector_money *detector, struct codec *codec);
-// Reads or writes the blocks whose loss would still be reported. They come last in the record,
+// Reads or writes the blocks whose loss would still be reported. They come late in the record,
 // because earlier releases lack them.
 void detector_money_open_fields(struct codec *codec, struct detector_money *detector);
+// The times that addresses have spent solo or at a fall-back pool. They follow those blocks.
+void detector_money_save_times(struct detector_money *detector, struct codec *codec);
+void detector_money_load_times(struct detector_money *detector, struct codec *codec);
 
 #endif

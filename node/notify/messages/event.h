@@ -42,6 +42,16 @@ struct notify_fact {
     bool is_borrowing;       // a coin is borrowed, so `payments` lacks unconfirmed ones
     uint64_t aux_sats;       // in aux_coin
     char aux_coin[12];
+    uint32_t solo_s, foreign_s; // time in which its miners worked solo, or for a fall-back pool
+    uint32_t stopped, slow;     // workers
+    bool has_alert;             // the node has one that visitors see
+    bool is_stopped_worker;     // an added fact that only names one of `stopped`
+};
+
+// The node's verdict (view/problems/verdict.h).
+struct notify_verdict {
+    const char *label, *title;
+    bool is_well, is_alert;
 };
 
 // Makes the facts of an event one by one: those of a whole site would take tens of megabytes.
@@ -62,6 +72,9 @@ struct notify_event {
     const char *text;   // of a problem: sentences
     const char *advice; // of a problem: what to do, in sentences
     const char *payee;  // of a problem: a last sentence that visitors do not get; may be nullptr
+    // Of a summary. Owners of addresses get neither verdict. The history gets the visitors' one.
+    struct notify_verdict verdict, public_verdict;
+    double wait_s; // for the reader's next payment, on average; 0: unknown
 };
 typedef void notify_happened(void *context, const struct notify_event *event);
 

@@ -493,19 +493,15 @@ static void write_best_share(const struct draft *draft)
 static void write_day(const struct draft *draft)
 {
     char rate[UNITS_TEXT_SIZE];
-    uint64_t workers = 0, mining = 0, payments = 0;
+    uint64_t payments = 0;
     double hashrate = 0, foreign = 0;
     for (size_t i = 0; i < draft->count; i++) {
         const struct notify_fact *fact = draft->facts[i];
-        workers += fact->workers;
-        mining += fact->mining;
         payments += fact->payments;
         hashrate += fact->value;
         foreign += fact->foreign_hashrate;
     }
     units_hashrate(hashrate, rate);
-    draft_title(draft, "%" PRIu64 " of %" PRIu64 " worker%s mining", mining, workers,
-                plural((size_t)workers));
     draft_text(draft, "Last 24 hours: %s, ", rate);
     if (foreign > hashrate / 100) {
         units_hashrate(hashrate > foreign ? hashrate - foreign : 0, rate);
@@ -530,9 +526,88 @@ static void write_day(const struct draft *draft)
     draft_text(draft, " in %" PRIu64 " payment%s.", payments, plural((size_t)payments));
 }
 
-static void write_summary(const struct draft *draft)
+// An address is judged by its own workers. An alert of the node only withholds "All is well".
+static void write_verdict(const struct draft *draft, const struct notify_fact *sum)
 {
+    const struct notify_verdict *verdict = &draft->event->verdict;
+    bool is_of_node = draft->message->address[0] == '\0';
+    bool has_trouble = sum->stopped + sum->slow > 0;
+    bool is_well =
+        is_of_node ? verdict->is_well : !has_trouble && sum->mining > 0 && !sum->has_alert;
+    const char *label = is_well       ? "All is well"
+                        : is_of_node  ? verdict->label
+                        : has_trouble ? "Warning"
+                                      : nullptr;
+    draft_title(draft, "%s%s%" PRIu64 " of %" PRIu64 " worker%s mining",
+                label != nullptr ? label : "", label != nullptr ? ": " : "", sum->mining,
+                sum->workers, plural((size_t)sum->workers));
+    if (is_of_node && label != nullptr && !is_well && (verdict->is_alert || !has_trouble))
+        draft_text(draft, "%s. ", verdict->title);
+    if (sum->slow > 0)
+        draft_text(draft, "%" PRIu32 " worker%s slower than usual. ", sum->slow,
+                   sum->slow == 1 ? " is" : "s are");
+}
+
+// Of several addresses, it is the longest time.
+static void write_time_away(const struct draft *draft, const char *where, uint32_t seconds)
+{
+    char duration[UNITS_TEXT_SIZE];
+    units_duration(seconds, duration);
+    if (seconds > 0)
+        draft_text(draft, " Time %s: %s%s.", where, draft->count > 1 ? "up to " : "", duration);
+}
+
+// Moves the facts that name stopped workers into their own draft, and keeps their order.
+static struct draft take_stopped(struct draft *draft)
+{
+    struct draft stopped = *draft;
+    size_t kept = 0;
+    stopped.facts = memory_new(draft->count, sizeof(*draft->facts));
+    stopped.count = 0;
+    for (size_t i = 0; i < draft->count; i++) {
+        if (draft->facts[i]->is_stopped_worker)
+            stopped.facts[stopped.count++] = draft->facts[i];
+        else
+            draft->facts[kept++] = draft->facts[i];
+    }
+    draft->count = kept;
+    return stopped;
+}
+
+static struct notify_fact sum_up_day(const struct draft *draft)
+{
+    struct notify_fact sum = {.has_alert = draft->facts[0]->has_alert};
+    for (size_t i = 0; i < draft->count; i++) {
+        const struct notify_fact *fact = draft->facts[i];
+        sum.workers += fact->workers;
+        sum.mining += fact->mining;
+        sum.stopped += fact->stopped;
+        sum.slow += fact->slow;
+        sum.solo_s = fact->solo_s > sum.solo_s ? fact->solo_s : sum.solo_s;
+        sum.foreign_s = fact->foreign_s > sum.foreign_s ? fact->foreign_s : sum.foreign_s;
+    }
+    return sum;
+}
+
+static void write_summary(const struct draft *whole)
+{
+    char wait[UNITS_TEXT_SIZE];
+    struct draft days = *whole, stopped = take_stopped(&days);
+    const struct draft *draft = &days;
+    const struct notify_fact sum = sum_up_day(draft);
+    write_verdict(draft, &sum);
+    stopped.total = sum.stopped;
+    if (stopped.count > 0) {
+        draft_text(draft, "Stopped: ");
+        draft_names(&stopped, nullptr);
+    }
+    free(stopped.facts);
     write_day(draft);
+    write_time_away(draft, "spent solo", sum.solo_s);
+    write_time_away(draft, "at a fall-back pool", sum.foreign_s);
+    units_average(draft->event->wait_s, wait);
+    if (draft->event->wait_s >= 1)
+        draft_text(draft, " Average wait for the next payment: %s.", wait);
     if (draft->facts[0]->is_borrowing && draft->message->address[0] == '\0')
         draft_text(draft, " The node still borrows templates. With a synced full node, it chooses "
                           "the transactions of its blocks and confirms payments.");

@@ -8,6 +8,9 @@
 #include "node/view/miners/power.h"
 #include "node/view/miners/stratum.h"
 #include "node/view/money/payments.h"
+#include "node/view/money/wait.h"
+#include "node/view/problems/verdict.h"
+#include "node/view/work/hashrate.h"
 #include "tests/unit/node/notify/small_farm.h"
 
 struct look farm_look(struct farm *farm)
@@ -98,6 +101,22 @@ double view_aux_part(const struct view *view, const struct script *)
 double view_payment_interval(const struct view *, const struct script *)
 {
     return 40 * 86400.0;
+}
+
+// world_daily_summary has the real ones of these three.
+double view_expected_wait(const struct view *, const struct script *)
+{
+    return 0;
+}
+
+struct view_hashrate view_hashrate(const struct view *, const struct script *, double hashrate)
+{
+    return (struct view_hashrate){.here = hashrate};
+}
+
+void view_verdict(const struct view *, bool, struct view_verdict *verdict)
+{
+    *verdict = (struct view_verdict){.severity = "ok", .label = "Working"};
 }
 
 struct view_market view_market(const struct view *view)

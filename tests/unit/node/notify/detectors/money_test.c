@@ -207,7 +207,7 @@ UNIT_TEST(payments_and_summary_have_all_addresses_of_a_full_book, set_up, tear_d
     }
     assert_non_null(strstr(news.payment.text, "To 4096 addresses, from blocks 1 to 2."));
     assert_int_equal(news.payment.sats, 8192000);
-    assert_string_equal(news.summary.title, "4096 of 4096 workers mining");
+    assert_string_equal(news.summary.title, "All is well: 4096 of 4096 workers mining");
     assert_non_null(strstr(news.summary.text, "0.08192 BTC in 8192 payments"));
     detector_money_free(detector);
 }
