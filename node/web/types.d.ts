@@ -10,6 +10,7 @@ interface Named {
     accounts: Api['Accounts'];
     activity: Api['Activity'];
     addresses: Api['Addresses'];
+    allPayments: Api['OwnPayments'];
     audit: Api['Audit'];
     auxHistory: Api['PayoutsHistory'];
     auxPayments: Api['Payments'];

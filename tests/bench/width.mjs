@@ -38,7 +38,7 @@ const GROWTH_MAX = 15;
 const SMALL_MS = 5; // a request that costs less may grow by any factor
 const TURN_MS_MAX = 10;
 const NOISE = { factor: 1.15, ms: 1 }; // of the comparison with the baseline
-const OF_RECORDS = /\/pay(ments|ees)|\/work\b|^shoal (work$|payouts .)/; // payments and work
+const OF_RECORDS = /[/-]pay(ments|ees)|\/work\b|^shoal (work$|payouts .)/; // payments and work
 const IN_SUMMARY = /^shoal (payouts \S+ --(csv|all)|work|workers)$/;
 
 const totalMs = ({ nodeMs, commandMs }) => nodeMs + commandMs;

@@ -80,6 +80,7 @@ const ROUTES = {
     'GET /invitation': ['?address=127.0.0.1'],
     'GET /milestones': ['', '?address={address}'],
     'GET /miners': ['', '?address={address}'],
+    'GET /own-payments': ['', '?by=day'],
     'GET /payments': ['', '?miners=all', '?address={address}'],
     'GET /shares': ['', '?address={address}'],
     'GET /standings': ['', '?period=all&address={address}', '?kind=best_share', '?kind=streak'],

@@ -96,6 +96,11 @@ void access_close(struct access *access)
     memory_free_secret(access, sizeof(*access));
 }
 
+bool access_has_account(const struct access *access)
+{
+    return access->book->accounts_count > 0;
+}
+
 bool access_has_admin(const struct access *access)
 {
     for (size_t i = 0; i < access->book->accounts_count; i++) {

@@ -52,6 +52,7 @@ void access_close(struct access *access); // nullptr is allowed
 int access_lock(const struct access *access);
 // Whether an admin account exists.
 bool access_has_admin(const struct access *access);
+bool access_has_account(const struct access *access);
 struct audit *access_audit(struct access *access);
 
 // The identity of clients of the control socket: an admin.

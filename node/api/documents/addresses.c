@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/notify/notify.h"
-#include "node/api/documents/parts.h"
+#include "node/api/documents/records.h"
 #include "node/view/money/earnings.h"
 #include "node/view/money/outcomes.h"
 #include "node/view/miners/workers.h"
@@ -23,6 +23,7 @@ static const struct schema address_row_schema = SCHEMA(view_miner, address_row_c
 struct addresses_page {
     struct view_miners list;
     struct document_page page;
+    bool hides_own_payments;
 };
 
 static void put_page_addresses(struct sink *sink, const void *parent)
@@ -39,6 +40,8 @@ static const struct column addresses_columns[] = {
     COLUMN("total", addresses_page, list.count, COUNT, "Addresses on all pages together."),
     COLUMN("guests_count", addresses_page, list.guests_count, COUNT,
            "Addresses that only guests have used, whether they are listed or not."),
+    COLUMN("hides_own_payments", addresses_page, hides_own_payments, BOOL,
+           "True if `own-payments` needs a sign-in."),
     COLUMNS_IDLE(addresses_page, list.workers, ", of all addresses"),
     LIST("addresses", put_page_addresses, address_row_schema,
          "Miners by payout address, the highest hashrate first."),
@@ -53,6 +56,7 @@ static void put_addresses(const struct document_sources *sources, struct documen
     bool omits_guests = strcmp(document_value(call, "miners")->text, "own") == 0;
     struct addresses_page page = {
         .list = view_miners(sources->view, document_range(call), omits_guests)};
+    page.hides_own_payments = document_hides_own_payments(sources);
     page.page = document_page(call, page.list.count);
     SINK_PUT(sink, &page);
     free(page.list.items);

@@ -26,7 +26,8 @@ extern const struct document status_document, miners_document, addresses_documen
     notifications_document, payees_document, payment_rows_document, notified_document,
     connect_document, activity_document, public_nodes_document, work_document,
     payments_file_document, payments_notes_document, notify_secret_document, breakdown_document,
-    evidence_document, work_scope_document, fault_document, recording_document;
+    evidence_document, work_scope_document, fault_document, recording_document,
+    own_payments_document;
 
 // The column "node", for a member that view_node_name fills.
 #define COLUMN_NODE(row, member)                                                                   \

@@ -2,12 +2,9 @@
 // day, month or year, and what they have paid to its miner in the other coin.
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
-#include "node/api/documents/records.h"
+#include "node/api/documents/payment_sums.h"
 #include "node/base/memory.h"
 #include "node/base/text/calendar.h"
-#include "node/coin/chain_names.h"
-#include "node/coin/test_networks.h"
 
 #define BATCHES_AT_ONCE 20
 
@@ -127,32 +124,19 @@ void document_payments_each_note(const struct document_sources *sources,
     }
 }
 
-struct sum_row {
-    int64_t day; // the first one
-    char period[CALENDAR_TEXT_SIZE];
-    size_t payments;
-    uint64_t amount_sats;
-};
-
-struct sums {
-    struct sum_row *items; // the oldest first
-    size_t count, capacity;
-};
-
 struct payments_page {
     struct document_payments call;
     enum calendar_unit unit; // of the sums
-    struct sums sums[1 + PAYMENTS_SCRIPTS_MAX];
+    struct payment_sums sums[1 + PAYMENTS_SCRIPTS_MAX];
     size_t first;             // index of the oldest payment on the page
     struct payment_list rows; // a ring with that one and the later ones
 };
 
 // The sums of one address.
 struct paid_sums_row {
-    const struct sums *sums;
+    struct coin_sums sums;
     struct view_payee payee;
-    const char *chain, *coin, *coin_name;
-    bool is_aux, is_earlier_coin, has_price, is_read;
+    bool is_read;
     size_t total;
 };
 
@@ -160,48 +144,15 @@ static struct paid_sums_row make_sums(const struct document_sources *sources,
                                       const struct payments_page *page, size_t i)
 {
     const struct view_paid *paid = &page->call.paid.payees[i];
-    const struct chain_params *params = document_chain_params(sources, paid->coin);
-    return (struct paid_sums_row){.sums = &page->sums[i],
+    return (struct paid_sums_row){.sums = payment_sums_of_coin(sources, paid->coin, &page->sums[i]),
                                   .payee = {paid->coin, &paid->script},
-                                  .chain = params->name,
-                                  .coin = params->coin,
-                                  .coin_name = chain_title(params),
-                                  .is_aux = chain_params_is_aux(params),
-                                  .is_earlier_coin = paid->coin >= COINS_COUNT,
-                                  .has_price = chain_has_price(params),
                                   .is_read = paid->is_read,
                                   .total = paid->total};
 }
 
-static const struct column sum_columns[] = {
-    COLUMN("period", sum_row, period, TEXT, "Such as 2026-12-31, 2026-12 or 2026.",
-           .head = "month"),
-    COLUMN("payments", sum_row, payments, COUNT, nullptr, .min = 1, .head = "payments"),
-    COLUMN("amount_sats", sum_row, amount_sats, SATS, nullptr, .head = "COIN"),
-};
-static const struct schema sum_schema = SCHEMA(sum_row, sum_columns);
-
-static void put_sums(struct sink *sink, const void *parent)
-{
-    const struct sums *sums = ((const struct paid_sums_row *)parent)->sums;
-    for (size_t i = sums->count; i > 0; i--)
-        SINK_PUT(sink, &sums->items[i - 1]);
-}
-
 static const struct column paid_columns[] = {
     INLINE(paid_sums_row, payee, document_coin_payee_schema),
-    COLUMN("chain", paid_sums_row, chain, TEXT, "Chain that pays, such as bitcoin."),
-    COLUMN("coin", paid_sums_row, coin, TEXT,
-           "Unit of the amounts, such as BTC; null on test networks.", .null = IF_UNSET),
-    COLUMN("coin_name", paid_sums_row, coin_name, TEXT,
-           "Name in sentences, such as Bitcoin Cash; on test networks that of the chain."),
-    COLUMN("is_aux", paid_sums_row, is_aux, BOOL, "Whether the auxiliary chain pays the address."),
-    COLUMN("is_earlier_coin", paid_sums_row, is_earlier_coin, BOOL,
-           "Whether only a previous pool has paid this coin. No daemon checks its payments any "
-           "more; they are listed as mature and not solo."),
-    COLUMN("has_price", paid_sums_row, has_price, BOOL,
-           "False for the worthless coins of a public test network."),
-    LIST("sums", put_sums, sum_schema, "Periods with payments, the latest first."),
+    INLINE(paid_sums_row, sums, document_coin_sums_schema),
 };
 static const struct schema paid_schema = SCHEMA(paid_sums_row, paid_columns);
 
@@ -315,32 +266,6 @@ static const struct column payments_columns[] = {
 static const struct schema payments_schema =
     SCHEMA(payments_page, payments_columns, .name = "Payments");
 
-static enum calendar_unit read_unit(const struct document_call *call)
-{
-    const char *by = document_value(call, "by")->text;
-    return strcmp(by, "day") == 0     ? CALENDAR_DAY
-           : strcmp(by, "month") == 0 ? CALENDAR_MONTH
-                                      : CALENDAR_YEAR;
-}
-
-static void add_to_sums(struct payments_page *page, struct sums *sums,
-                        const struct payment *payment)
-{
-    int64_t day = calendar_begin(zone_day(&page->call.period.zone, payment->time), page->unit);
-    size_t end = sums->count;
-    while (end > 0 && sums->items[end - 1].day > day)
-        end--;
-    if (end == 0 || sums->items[end - 1].day != day) {
-        sums->items = memory_grow(sums->items, sums->count, &sums->capacity, sizeof(*sums->items));
-        memmove(sums->items + end + 1, sums->items + end,
-                (sums->count++ - end) * sizeof(*sums->items));
-        sums->items[end] = (struct sum_row){.day = day};
-        calendar_write_day(day, page->unit, sums->items[end++].period);
-    }
-    sums->items[end - 1].payments++;
-    sums->items[end - 1].amount_sats += payment->amount_sats;
-}
-
 // Payments are numbered from 1, the oldest, so that new ones do not move a page.
 static void add_batch(const struct document_call *call, struct payments_page *page)
 {
@@ -349,7 +274,8 @@ static void add_batch(const struct document_call *call, struct payments_page *pa
     struct payment_list *rows = &page->rows;
     for (size_t i = 0; i < page->call.paid.count; i++) {
         for (size_t n = 0; n < payees[i].ready; n++)
-            add_to_sums(page, &page->sums[i], &payees[i].list.items[n]);
+            payment_sums_add(&page->sums[i], &page->call.period.zone, page->unit,
+                             &payees[i].list.items[n]);
     }
     for (size_t n = 0; n < payees[0].ready && (from == 0 || page->first + rows->count < from);
          n++) {
@@ -376,7 +302,7 @@ static void put_payments(const struct document_sources *sources, struct document
 {
     struct payments_page *page = document_state(call, sizeof(*page), clear_page);
     struct view_payments *paid = &page->call.paid;
-    page->unit = read_unit(call);
+    page->unit = payment_sums_read_unit(call);
     paid->omits_txids = true;
     if (!document_payments_begin(sources, call, &page->call))
         return;
@@ -399,7 +325,7 @@ static const struct api_parameter payments_parameters[] = {
     {PARAMETER_ZONE},
     {PARAMETER_COIN},
     {PARAMETER_RECORDED_CHAIN},
-    {"by", API_WORD, .words = "month day year", .meaning = "Length of the periods of the sums."},
+    {PARAMETER_SUMS_BY},
     {PARAMETER_LIMIT(2000, 50)},
     {PARAMETER_FROM("Number of the first payment on the page; 0: the newest.")},
 };

@@ -9,13 +9,11 @@
 #include <string.h>
 #include "node/api/documents/records.h"
 #include "node/base/memory.h"
-#include "node/base/collections/sorted.h"
 #include "node/books/payments/payment_walk.h"
 #include "node/coin/prices.h"
 #include "node/view/node/node.h"
 
 #define WHOLE_SIZE_MAX (32u << 10) // a larger file is sent in parts
-#define STRANGERS_MAX  50          // seeks that cost about as much as a list of all miners
 
 static_assert(ADDRESS_SIZE_MAX <= PAYMENT_CSV_ADDRESS_SIZE, "a row holds any address");
 
@@ -155,38 +153,6 @@ static void read_address_page(const struct document_sources *sources, struct doc
 
 // The file of all miners
 
-struct own_miners {
-    const struct document_sources *sources;
-    enum coin coin;
-    size_t strangers;
-    struct document_scripts known;
-};
-
-static bool is_script_before(const void *item, const void *key)
-{
-    return payments_compare_scripts(item, key) < 0;
-}
-
-// Accepts the addresses of this node's miners in either coin. An auxiliary address without any
-// recorded miner usually belongs to another shoal pool. Only a page that meets many addresses of
-// strangers lists the miners, to seek past the others.
-static enum found filter_miners(void *context, const struct script *script, struct script *next)
-{
-    struct own_miners *miners = context;
-    struct document_scripts *known = &miners->known;
-    struct document_paid_payee payee = {.payee = {miners->coin, script}};
-    enum found found = document_find_miner(miners->sources, &payee);
-    if (found != FOUND_YES || payee.is_known_here || payee.has_logged_in)
-        return found;
-    if (document_coins_is_aux(miners->sources, miners->coin) || ++miners->strangers < STRANGERS_MAX)
-        return FOUND_NO;
-    if (miners->strangers == STRANGERS_MAX)
-        document_list_known_here(miners->sources, known);
-    size_t i = sorted_index(script, known->items, known->count, sizeof(*script), is_script_before);
-    *next = i < known->count ? known->items[i] : (struct script){.size = 0};
-    return FOUND_NO;
-}
-
 static void add_guest(const struct document_sources *sources, struct view_payee payee,
                       struct file_page *page)
 {
@@ -310,7 +276,7 @@ static void read_miners_page(const struct document_sources *sources, struct docu
 {
     const struct api_value *after = document_value(call, "after");
     struct document_period period;
-    struct own_miners miners = {.sources = sources};
+    struct document_miner_filter miners = {.sources = sources};
     struct payment_walk walk = {.context = &miners,
                                 .txids = ledger_export_txids(sources->books->ledger)};
     struct document_coins coins;
@@ -326,7 +292,7 @@ static void read_miners_page(const struct document_sources *sources, struct docu
     page->omits_guests = strcmp(document_value(call, "miners")->text, "own") == 0;
     miners.coin = walk.coin;
     walk.filter =
-        strcmp(document_value(call, "miners")->text, "all") == 0 ? nullptr : filter_miners;
+        strcmp(document_value(call, "miners")->text, "all") == 0 ? nullptr : document_filter_miners;
     if (walk.filter != nullptr && !after->is_given &&
         !note_left_out(sources, call, &coins, &walk, &page->file))
         return;

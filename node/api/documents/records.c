@@ -4,13 +4,15 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/collections/sorted.h"
 #include "node/base/memory.h"
 #include "node/base/text/calendar.h"
 #include "node/books/payments/ledger.h"
 #include "node/coin/chain_names.h"
 #include "node/io/zone_file.h"
 
-#define DAY_S 86400
+#define DAY_S         86400
+#define STRANGERS_MAX 50 // seeks that cost about as much as a list of all miners
 
 bool document_days(struct document_call *call, int64_t *first, int64_t *end)
 {
@@ -270,6 +272,32 @@ enum found document_find_miner(const struct document_sources *sources,
         row->has_logged_in ? FOUND_YES : pair_book_find_login(pairs, row->payee.script);
     row->has_logged_in = login == FOUND_YES;
     return login == FOUND_NO && row->has_miner ? FOUND_YES : login;
+}
+
+static bool is_script_before(const void *item, const void *key)
+{
+    return payments_compare_scripts(item, key) < 0;
+}
+
+// An auxiliary address without any
+// recorded miner usually belongs to another shoal pool. Only a page that meets many addresses of
+// strangers lists the miners, to seek past the others.
+enum found document_filter_miners(void *context, const struct script *script, struct script *next)
+{
+    struct document_miner_filter *miners = context;
+    struct document_scripts *known = &miners->known;
+    struct document_paid_payee payee = {.payee = {miners->coin, script}};
+    enum found found = document_find_miner(miners->sources, &payee);
+    if (found != FOUND_YES ||
+        (miners->wants_only_own ? payee.is_own : payee.is_known_here || payee.has_logged_in))
+        return found;
+    if (document_coins_is_aux(miners->sources, miners->coin) || ++miners->strangers < STRANGERS_MAX)
+        return FOUND_NO;
+    if (miners->strangers == STRANGERS_MAX)
+        document_list_known_here(miners->sources, known);
+    size_t i = sorted_index(script, known->items, known->count, sizeof(*script), is_script_before);
+    *next = i < known->count ? known->items[i] : (struct script){.size = 0};
+    return FOUND_NO;
 }
 
 static void put_page_payees(struct sink *sink, const void *parent)

@@ -54,6 +54,19 @@ bool document_is_known_here(const struct document_sources *sources, const struct
 bool document_has_guests(const struct document_sources *sources);
 // For a payout script that is known here: true if only guests have used it.
 bool document_is_guest(const struct document_sources *sources, const struct script *payout);
+// True if the list of the owner's payments needs a sign-in (own_payments.c).
+bool document_hides_own_payments(const struct document_sources *sources);
+
+// The context of document_filter_miners. The caller frees `known`.
+struct document_miner_filter {
+    const struct document_sources *sources;
+    enum coin coin;
+    bool wants_only_own; // neither guests, nor addresses that have only logged in
+    size_t strangers;
+    struct document_scripts known;
+};
+// Accepts the addresses of this node's miners in either coin.
+payment_walk_filter document_filter_miners;
 
 #define DOCUMENT_NOTE_SIZE 300
 

@@ -24,7 +24,7 @@ static const struct document *const documents[] = {
     &payees_document,        &payment_rows_document,   &invitation_document,
     &notified_document,      &connect_document,        &activity_document,
     &payments_file_document, &payments_notes_document, &notify_secret_document,
-    &fault_document,         &recording_document,
+    &fault_document,         &recording_document,      &own_payments_document,
 };
 
 const struct document *document_get(size_t i)

@@ -330,28 +330,47 @@ static bool is_unrecorded(const struct view *view, const struct ledger_block *bl
            maturity.state != nullptr; // only "orphaned" outside the chain
 }
 
+void view_offer_unrecorded(const struct view *view, const struct view_unrecorded *wanted,
+                           view_payment_take *take, void *context)
+{
+    struct ledger_list blocks = ledger_blocks(view->books->ledger, wanted->coin);
+    for (size_t i = blocks.count, count = 0; i > 0 && count < RECENT_MAX; i--) {
+        const struct ledger_block *block = blocks.items[i - 1];
+        const bool is_wanted = block->time >= wanted->since_s && block->time < wanted->end_s &&
+                               is_unrecorded(view, block, wanted->is_orphaned);
+        for (size_t n = 0; is_wanted && n < block->outputs_count; n++) {
+            const struct view_payment payment = payment_of(view, block, &block->outputs[n]);
+            count += take(context, &payment);
+        }
+    }
+}
+
+struct script_choice {
+    struct script scripts[1 + PAYMENTS_SCRIPTS_MAX];
+    size_t count;
+    view_payment_visit *visit;
+    void *context;
+};
+
+static bool take_chosen(void *context, const struct view_payment *payment)
+{
+    const struct script_choice *choice = context;
+    if (bsearch(&payment->script, choice->scripts, choice->count, sizeof(*choice->scripts),
+                payments_compare_scripts) == nullptr)
+        return false;
+    choice->visit(choice->context, payment);
+    return true;
+}
+
 void view_each_unrecorded_payment(const struct view *view, const struct view_payments *payments,
                                   bool is_orphaned, view_payment_visit *visit, void *context)
 {
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
-        struct script scripts[1 + PAYMENTS_SCRIPTS_MAX];
-        const size_t scripts_count = sort_read_scripts(payments, coin, scripts);
-        struct ledger_list blocks = ledger_blocks(view->books->ledger, coin);
-        for (size_t i = blocks.count, count = 0; i > 0 && scripts_count > 0 && count < RECENT_MAX;
-             i--) {
-            const struct ledger_block *block = blocks.items[i - 1];
-            const bool is_wanted = block->time >= payments->since_s &&
-                                   block->time < payments->end_s &&
-                                   is_unrecorded(view, block, is_orphaned);
-            for (size_t n = 0; is_wanted && n < block->outputs_count; n++) {
-                const struct coinbase_output *output = &block->outputs[n];
-                if (bsearch(&output->script, scripts, scripts_count, sizeof(scripts[0]),
-                            payments_compare_scripts) == nullptr)
-                    continue;
-                const struct view_payment payment = payment_of(view, block, output);
-                visit(context, &payment);
-                count++;
-            }
-        }
+        struct script_choice choice = {.visit = visit, .context = context};
+        const struct view_unrecorded wanted = {coin, payments->since_s, payments->end_s,
+                                               is_orphaned};
+        choice.count = sort_read_scripts(payments, coin, choice.scripts);
+        if (choice.count > 0)
+            view_offer_unrecorded(view, &wanted, take_chosen, &choice);
     }
 }

@@ -95,6 +95,16 @@ void view_payments_clear(struct view_payments *payments);
 struct view_payment view_recorded_payment(const struct view *view, enum coin coin,
                                           const struct script *script,
                                           const struct payment *payment);
+// The payments that no record has: the unconfirmed or the orphaned ones of a coin of this pool.
+struct view_unrecorded {
+    enum coin coin;
+    int64_t since_s, end_s;
+    bool is_orphaned;
+};
+// Offers them in the order of view_each_recent_payment, whose limit counts those that are taken.
+typedef bool view_payment_take(void *context, const struct view_payment *payment);
+void view_offer_unrecorded(const struct view *view, const struct view_unrecorded *wanted,
+                           view_payment_take *take, void *context);
 // Visits the unconfirmed or the orphaned payments to the addresses of `payments` in its period, for
 // each coin of this pool. Order and limit are those of view_each_recent_payment. No record has
 // them.

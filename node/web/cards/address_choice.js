@@ -25,7 +25,7 @@ export function choicePathOf(places) {
 export function makeAddressChoice(context) {
     const fold = makeFold('addresses', '');
     const list = make('div');
-    const connect = make('p', { class: 'after' }, 'No miner has worked here yet. ',
+    const connect = make('p', { class: 'after' }, 'No miner of this node has worked in this pool yet. ',
                          make('a', { href: '#/' }, 'Connect a miner'));
     fold.body.append(makeLookup(paymentsLink), connect, list);
     const place = makeTablePlace(list, 'Addresses that mine at this node', columns);

@@ -1,11 +1,12 @@
 // The Payments tab: the next payout of one address, its past payments with sums by period, the file
-// for tax records, and statements that divide a sum among its workers. If the URL names no payout
-// address, the tab uses the owner's, or asks for one.
+// for tax records, and statements that divide a sum among its workers. If the URL names no address,
+// the past payments are all of the owner's, and the other cards use his address or ask for one.
 import { choicePathOf, makeAddressChoice } from '../cards/address_choice.js';
 import { make, partOf, rebuild, setText, setTone } from '../widgets/dom.js';
 import { ADDRESSES_PATH, isUnusualGap, pathOf as minerPathOf } from '../figures/earnings.js';
 import { makeField, makeOutcome, save, showFailure } from '../widgets/forms.js';
 import { makeNextPayout } from '../cards/next_payout.js';
+import { makePaidAddresses, makeSignInNote, ownPathOf, showsOwn } from '../cards/own_payments.js';
 import { fillPager, makePager, pathAt } from '../widgets/pager.js';
 import { blockLink, fateOf, makeCard, makeChoice, makeFold, markChoice, minerLink, ownerAddress,
          paidCell, paymentsLink, setLead, setTitle, showProblem } from '../widgets/parts.js';
@@ -22,6 +23,8 @@ const PERIODS = [['month', 'Months'], ['year', 'Years'], ['day', 'Days']];
 
 /** @typedef {{ money: import('../figures/units.js').Money }} Paid */
 /** @typedef {{ address: string, places: URLSearchParams }} Chosen - What the page shows now. */
+/** @typedef {Omit<Api['Payments']['payments'][number], 'txid'> & Paid & { isEarlier: boolean, to?: string | null }} Row */
+/** @typedef {Omit<Api['OwnPayments']['coins'][number], 'total'> & { total: number | null }} Summed */
 
 /**
  * @param {string} address
@@ -148,11 +151,17 @@ function chosenCoin(places) {
 }
 
 /**
- * The sums of an address and of its miner's addresses on the other chain, the latest period first.
  * @param {Api['Payments']} payments
+ * @returns {Summed[]} What the page counts is what its file has: only a payout address includes
+ *     the addresses of the other chain.
  */
-function sumRows(payments) {
-    return [payments, ...payments.related]
+function payeesOf(payments) {
+    return [payments, ...(payments.is_aux ? [] : payments.related)];
+}
+
+/** @param {Summed[]} payees @returns Their sums, the latest period first. */
+function sumRows(payees) {
+    return payees
         .flatMap((payee, index) => payee.sums.map((sum) => ({
             ...sum, index, money: moneyOf(payee) })))
         .sort((a, b) => b.period.localeCompare(a.period));
@@ -167,15 +176,36 @@ const relatedColumns = [
         main: total === null ? 'see its page' : count(total) }) },
 ];
 
-/** @type {Column<Api['Payments']['payments'][number] & Paid & Now & { isEarlier: boolean }>[]} */
+/** @type {Column<Row & Now>[]} */
 const paymentColumns = [
     { label: 'Block', kind: 'text', cell: ({ height, id, isEarlier, found_at: at, now }) => ({
         main: count(height), href: isEarlier ? undefined : blockLink(id), note: ago(at, now),
         noteTime: at }) },
     { label: 'State', kind: 'text', isMinor: true, cell: (payment) => (payment.isEarlier ?
         { main: 'recorded', note: 'in a previous pool' } : fateOf({ fate: null, ...payment })) },
-    { label: 'Amount', kind: 'number', cell: (payment) => paidCell(payment.money, payment) },
+    { label: 'Amount', kind: 'number', cell: (payment) => {
+        const cell = paidCell(payment.money, payment);
+        const to = payment.to ? `to …${payment.to.slice(-6)}` : '';
+        return { ...cell, note: [cell.note, to].filter(Boolean).join(', ') };
+    } },
 ];
+
+/** @param {Api['Payments']} list @returns {Row[]} */
+function rowsOf(list) {
+    return list.payments.map((each) => ({ ...each, money: moneyOf(list), isEarlier: list.is_earlier_coin }));
+}
+
+/** @param {Api['OwnPayments']} own @param {'payments' | 'unconfirmed' | 'orphaned'} list @returns {Row[]} */
+function ownRowsOf(own, list) {
+    return own[list].flatMap((each) => own.coins.filter(({ chain }) => chain === each.chain).map((coin) => ({
+        ...each, money: moneyOf(coin), isEarlier: coin.is_earlier_coin, to: each.address })));
+}
+
+/** @param {Known['payments']} payments @param {'unconfirmed' | 'orphaned'} list @returns {Row[]} */
+function unrecordedOf(payments, list) {
+    return (payments?.[list] ?? []).filter((each) => each.is_aux || !payments?.is_aux).map((each) => ({
+        ...each, money: each.is_aux ? AUX_MONEY : OWN_MONEY, isEarlier: false }));
+}
 
 /** @param {HTMLElement} place @param {string[]} texts */
 function showNotes(place, texts) {
@@ -327,7 +357,7 @@ function makeStatementCard(chosen) {
 /** @param {string} address @param {URLSearchParams} places @param {string} by */
 function hrefOf(address, places, by) {
     const query = new URLSearchParams({ by, ...chosenCoin(places) });
-    return `${paymentsLink(address)}?${query}`;
+    return `${address === '' ? '#/payments' : paymentsLink(address)}?${query}`;
 }
 
 /** @param {string} address @param {URLSearchParams} places */
@@ -337,15 +367,30 @@ function listPathOf(address, places) {
                   places, 'page');
 }
 
+/** @param {Known['payments']} payments @returns Its miner's paid addresses on the auxiliary chain. */
+function auxPayeesOf(payments) {
+    return (payments?.related ?? []).filter(({ is_aux: isAux, total, address }) => isAux && total && address)
+        .sort((a, b) => (b.total ?? 0) - (a.total ?? 0));
+}
+
 /**
  * @param {Known['payments']} payments - Of the page's address.
  * @param {URLSearchParams} places
- * @returns {Paths} The payments to the first address of its miner on the auxiliary chain.
+ * @returns {Paths} The payments to the most often paid of those addresses.
  */
 function auxDocuments(payments, places) {
-    const paid = payments?.related.find(({ is_aux: isAux, total }) => isAux && total);
+    const [paid] = auxPayeesOf(payments);
     return !paid?.address ? {} : { auxPayments: pathAt(
         pathOf(paid.address, 'payments', { ...coinOf(paid), limit: '10' }), places, 'aux_page') };
+}
+
+/** @param {Api['Payments']} payments @returns {Node[]} Whose payments that list has, and the others. */
+function auxWords(payments) {
+    const [listed, ...others] = auxPayeesOf(payments).map(({ address, total, ...paid }) =>
+        make('p', { class: 'after whole-id' }, `${counted(total ?? 0, 'payment')} to `, make('a', {
+            href: `${paymentsLink(address ?? '')}?${new URLSearchParams(coinOf(paid))}` }, address ?? '')));
+    return others.length === 0 ? [] : [make('p', { class: 'after' }, 'This list has:'), listed,
+                                       make('p', { class: 'after' }, 'Listed on their own pages:'), ...others];
 }
 
 /**
@@ -357,19 +402,28 @@ function makeList(id, name, context) {
     const card = makeCard(id, '');
     const place = makeTablePlace(card.body, 'Payments by block', paymentColumns);
     const pager = makePager(card.body, name, `Pages of ${id.replace('-', ' ')}`);
-    /** @param {Known['payments']} list */
+    /** @param {{ title: string, rows: Row[], next: number | null } | null} list */
     const show = (list) => {
-        card.card.hidden = !list?.total;
+        card.card.hidden = list === null;
         if (list === null)
             return;
-        const [money, now] = [moneyOf(list), context.now()];
-        setTitle(card, `Payments in ${money.chain()}`);
-        const isEarlier = list.is_earlier_coin;
-        fillPlace(place, list.payments.map((each) => ({ ...each, money, now, isEarlier })), {
-            key: (each) => each.id, empty: '' });
+        setTitle(card, list.title);
+        fillPlace(place, list.rows.map((each) => ({ ...each, now: context.now() })), {
+            key: keyOf, empty: 'No payment is on this page.' });
         fillPager(pager, context.places, list.next);
     };
-    return { card: card.card, show };
+    return { ...card, show };
+}
+
+/** @param {Row} row */
+function keyOf({ id, to, amount_sats: sats }) {
+    return `${id} ${to} ${sats}`;
+}
+
+/** @param {Known['payments']} list */
+function listOf(list) {
+    return !list?.total ? null :
+        { title: `Payments in ${moneyOf(list).chain()}`, rows: rowsOf(list), next: list.next };
 }
 
 /**
@@ -384,20 +438,18 @@ function makeUnrecorded(list, title, lead, context) {
     // The state has the cause, so phones show it, too.
     const place = makeTablePlace(card.body, `${title} by block`,
                                  paymentColumns.map((column) => ({ ...column, isMinor: false })));
-    /** @param {Known['payments']} payments */
-    const show = (payments) => {
-        const rows = (payments?.[list] ?? []).map((each) => ({
-            ...each, money: each.is_aux ? AUX_MONEY : OWN_MONEY, now: context.now(), isEarlier: false }));
+    /** @param {Row[]} rows */
+    const show = (rows) => {
         card.card.hidden = rows.length === 0;
-        fillPlace(place, rows.sort((a, b) => b.found_at - a.found_at), {
-            key: (each) => `${each.id} ${each.amount_sats}`, shownMax: ROWS_SHOWN, empty: '' });
+        fillPlace(place, rows.map((each) => ({ ...each, now: context.now() }))
+            .sort((a, b) => b.found_at - a.found_at), { key: keyOf, shownMax: ROWS_SHOWN, empty: '' });
     };
     return { card: card.card, show };
 }
 
-/** @param {Api['Payments']} payments @returns {number} In both coins. */
-function totalOf({ total, related }) {
-    return related.reduce((sum, each) => sum + (each.total ?? 0), total);
+/** @param {Summed[]} payees @returns {number} */
+function totalOf(payees) {
+    return payees.reduce((sum, each) => sum + (each.total ?? 0), 0);
 }
 
 /** @param {Api['Payments']} payments @returns {boolean} Only such an address has workers. */
@@ -412,7 +464,7 @@ function isPayoutAddress({ is_aux: isAux, is_earlier_coin: isEarlier }) {
  * @param {Api['Address'] | null} miner
  */
 function showsGaps(last, miner) {
-    const hasEarned = totalOf(last) + last.unconfirmed.length > 0 || !isPayoutAddress(last) ||
+    const hasEarned = totalOf(payeesOf(last)) + last.unconfirmed.length > 0 || !isPayoutAddress(last) ||
         (miner !== null && miner.credited.last_share_at !== null);
     return last.gaps.some((gap) => hasEarned || isUnusualGap(gap));
 }
@@ -426,21 +478,26 @@ function makeSums(context) {
     const fold = make('details', {}, make('summary', {}, 'The records have a gap'), gaps);
     card.body.prepend(choice);
     card.body.append(notes, fold);
-    /** @param {Api['Payments']} last @param {Api['Address'] | null} miner */
-    const show = (last, miner) => {
+    /**
+     * @param {Api['Payments'] | Api['OwnPayments']} last
+     * @param {Summed[]} payees
+     * @param {boolean} hasGaps
+     */
+    const show = (last, payees, hasGaps) => {
         const { places, parameter } = context;
-        const total = totalOf(last);
+        const total = totalOf(payees.some((each) => each.has_price) ?
+            payees.filter((each) => each.has_price) : payees);
         markChoice(choice, places.get('by') ?? 'month', (by) => hrefOf(parameter, places, by));
         // The banner above the page is only about the pool's coin.
-        const worthless = last.is_earlier_coin && !last.has_price ?
-            `The coins of ${last.chain} are worthless.` : '';
-        showNotes(notes, [worthless, ...last.notes.map(({ text }) => text), zoneWords()].filter(Boolean));
+        const worthless = payees.filter((each) => each.is_earlier_coin && !each.has_price)
+            .map(({ chain }) => `The coins of ${chain} are worthless.`);
+        showNotes(notes, [...worthless, ...last.notes.map(({ text }) => text), zoneWords()].filter(Boolean));
         showNotes(gaps, last.gaps.map(({ text }) => text));
-        fold.hidden = !showsGaps(last, miner);
-        choice.hidden = total === 0;
+        fold.hidden = !hasGaps;
+        choice.hidden = totalOf(payees) === 0;
         setLead(card, total === 0 ? '' : `${counted(total, 'payment')}, dated in ${last.zone}` +
-            (moneyOf(last).worth(1) === '' ? '.' : ' and valued at the price that is set now.'));
-        fillPlace(place, sumRows(last), {
+            (moneyOf(payees[0]).worth(1) === '' ? '.' : ' and valued at the price that is set now.'));
+        fillPlace(place, sumRows(payees), {
             key: ({ period, index }) => `${period} ${index}`, shownMax: ROWS_SHOWN,
             empty: last.unconfirmed.length > 0 ? 'No payment is confirmed yet.' :
                 'None from this pool yet. Its blocks pay straight to your wallet.' });
@@ -450,7 +507,7 @@ function makeSums(context) {
 
 /** @param {ReturnType<typeof makeFileCard>} file @param {Api['Payments']} last */
 function showFile(file, last) {
-    const isEmpty = totalOf(last) === 0;
+    const isEmpty = totalOf(payeesOf(last)) === 0;
     labelPrices(file, last);
     file.body.hidden = isEmpty;
     setText(file.note, isEmpty ? 'empty so far' : 'CSV');
@@ -470,7 +527,9 @@ export const payments = {
         const { payments: last = null, miner = null } = known;
         // The next payout stays while another page of the payments is on its way.
         const hasMiner = last === null ? miner !== null : isPayoutAddress(last);
-        return { addresses: ADDRESSES_PATH, choices: choicePathOf(places), ...(address === '' ? {} : {
+        const allPayments = parameter === '' ? ownPathOf(known, places) : null;
+        return { addresses: ADDRESSES_PATH, choices: choicePathOf(places),
+            ...(allPayments === null ? {} : { allPayments }), ...(address === '' ? {} : {
             payments: listPathOf(address, places), ...auxDocuments(last, places),
             ...(hasMiner ? { miner: minerPathOf(address) } : {}) }) };
     },
@@ -489,32 +548,61 @@ export const payments = {
         const relatedPlace = makeTablePlace(related.body, 'Addresses for the other coin',
                                             relatedColumns);
         const [file, statement] = [makeFileCard(chosen), makeStatementCard(chosen)];
-        root.append(whole, next.card, sums.card, unconfirmed.card, file.card, list.card,
-                    auxList.card, orphaned.card, related.card, statement.card, choice.card);
+        const [paidAddresses, signIn, whose] = [makePaidAddresses(), makeSignInNote(), make('div')];
+        auxList.body.prepend(whose);
+        root.append(whole, next.card, sums.card, unconfirmed.card, file.card, list.card, auxList.card,
+                    orphaned.card, paidAddresses.card, related.card, statement.card, signIn.card,
+                    choice.card);
+        /** @param {Api['OwnPayments']} own */
+        const showOwn = (own) => {
+            sums.show(own, own.coins, own.gaps.length > 0);
+            unconfirmed.show(ownRowsOf(own, 'unconfirmed'));
+            orphaned.show(ownRowsOf(own, 'orphaned'));
+            list.show(own.payees_count === 0 ? null :
+                { title: 'All your payments', rows: ownRowsOf(own, 'payments'), next: own.next });
+            auxList.show(null);
+        };
+        /** @param {Shown} documents */
+        const showOne = ({ payments: last = null, auxPayments = null, miner = null }) => {
+            unconfirmed.show(unrecordedOf(last, 'unconfirmed'));
+            orphaned.show(unrecordedOf(last, 'orphaned'));
+            list.show(listOf(last));
+            auxList.show(listOf(auxPayments));
+            if (last === null)
+                return;
+            sums.show(last, payeesOf(last), showsGaps(last, miner));
+            rebuild(whose, auxPayeesOf(last), () => auxWords(last));
+        };
         return (documents) => {
-            const { payments: last = null, auxPayments = null, miner = null } = documents;
+            const { payments: last = null, allPayments: all = null, miner = null } = documents;
             const address = addressOf(context.parameter, documents);
             const problem = context.problem(listPathOf(address, context.places));
             const isValid = address !== '' && problem === null;
+            const ownPath = context.parameter === '' ? ownPathOf(documents, context.places) : null;
+            const ownProblem = ownPath === null ? null : context.problem(ownPath);
             Object.assign(chosen, { address, places: context.places });
-            whole.hidden = sums.card.hidden = address === '';
+            whole.hidden = address === '';
             rebuild(whole, [address, miner === null], () => [
                 miner === null ? address : make('a', { href: minerLink(address) }, address)]);
-            showProblem(sums, problem);
+            showProblem(sums, problem ?? ownProblem);
             next.show(documents, context.now());
             choice.show(documents.choices, isValid ? address : null);
-            if (isValid && last === null)
+            signIn.show(documents, context.parameter === '');
+            if ((isValid && last === null) || (ownPath !== null && all === null && ownProblem === null))
                 return; // the next page is on its way
-            sums.body.hidden = file.card.hidden = last === null;
-            related.card.hidden = !last?.related.length;
+            const own = all !== null && showsOwn(all, documents) ? all : null;
+            sums.card.hidden = address === '' && own === null && ownProblem === null;
+            sums.body.hidden = last === null && own === null;
+            file.card.hidden = last === null;
+            related.card.hidden = own !== null || !last?.related.length;
             statement.card.hidden = last === null || !isPayoutAddress(last);
-            unconfirmed.show(last);
-            orphaned.show(last);
-            list.show(last);
-            auxList.show(auxPayments);
+            paidAddresses.show(own);
+            if (own === null)
+                showOne(documents);
+            else
+                showOwn(own);
             if (last === null)
                 return;
-            sums.show(last, miner);
             showFile(file, last);
             if (last.related.length > 0)
                 setTitle(related, `${moneyOf(last.related[0]).chain()} addresses`);

@@ -15,7 +15,7 @@ function withOnly(address) {
 async function judgeSeveral(address, watched) {
     const { page } = watched;
     await watched.goTo('payments');
-    check('several addresses: the tab asks for one', !await page.isVisible('#sums'));
+    check('several addresses: the tab lists the payments of all', await page.isVisible('#sums'));
     await page.locator(`#addresses a[href$="${address}"]`).click();
     await watched.waitForText('#expected', 'Next payment');
     checkEqual('the next payment has one label',

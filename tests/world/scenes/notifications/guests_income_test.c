@@ -49,3 +49,28 @@ WORLD_TEST(income_of_the_status_leaves_out_guests_and_lists_mark_them)
     assert_null(strstr(
         metrics, world_text(world, "shoal_worker_guest{address=\"%s\"", rig_address(scene.rig))));
 }
+
+WORLD_TEST(payments_of_the_owner_leave_out_guests_and_need_a_sign_in_beside_them)
+{
+    struct scene scene = scene_prepare(world);
+    shoal_configure(scene.node, "stratum-public = 1");
+    scene_start(&scene);
+    struct rig *guest =
+        rig_new(scene.node, &(struct rig_options){.name = "ben.rig", .port = SHOAL_PEER_PORT});
+    assert_true(rig_connect(guest));
+    world_until(world, rig_has_job(guest), SECOND);
+    struct rig *finders[] = {scene.rig, guest, rig_start(scene.node, "cho.rig")};
+    for (size_t i = 0; i < 3; i++) {
+        rig_submit(finders[i], SHARE_BLOCK);
+        world_advance(world, MINUTE);
+    }
+    struct client *owner = client_with_role(scene.node, "viewer");
+    struct json_value paid = client_read(owner, "own-payments?limit=1");
+    assert_int_equal(integer_at(paid, "coins.0.total"), 2);
+    assert_string_equal(text_at(paid, "payments.0.address"), rig_address(finders[2]));
+    paid =
+        client_read(owner, "own-payments?limit=1&from=%lld", (long long)integer_at(paid, "next"));
+    assert_string_equal(text_at(paid, "payments.0.address"), rig_address(scene.rig));
+    assert_true(json_is_null(value_at(paid, "next")));
+    assert_int_equal(client_get(client_new(scene.node, "ben"), "own-payments?limit=1").status, 401);
+}
