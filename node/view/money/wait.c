@@ -1,7 +1,7 @@
 #include "node/view/money/wait.h"
 #include <math.h>
-#include "node/view/miners/workers.h"
 #include "node/view/money/earnings.h"
+#include "node/view/state.h"
 
 static double wait_of(const struct view_odds *odds)
 {
@@ -19,8 +19,10 @@ static double wait_of_owner(const struct view *view)
 
 static double wait_of_address(const struct view *view, const struct script *payout)
 {
-    const struct view_miner miner = view_miner(view, payout);
-    const struct view_earnings earnings = view_earnings(view, &miner.book, 0);
+    struct miner_view miner;
+    if (!miner_book_find(view->books->miner_book, payout, view_now(view), &miner))
+        return 0;
+    const struct view_earnings earnings = view_earnings(view, &miner, 0);
     if (!earnings.odds.has_estimates)
         return 0;
     return fmin(wait_of(&earnings.odds),
