@@ -3,6 +3,7 @@
 // as mining only at this node.
 #include "node/view/money/credited.h"
 #include <math.h>
+#include "node/view/money/fee.h"
 #include "node/view/state.h"
 
 #define CREDIT_DELAY_S 600   // the longest usual time from a share to the link that credits it
@@ -69,8 +70,9 @@ struct view_credited view_credited(const struct view *view, const struct miner_v
                                          standings_pace(view->books->standings, &miner->payout)};
     const struct standings_pace *pace = &credited.pace;
     credited.is_mining = is_mining(pace, wall_seconds(view_now(view).wall));
+    // The shares of the fee's address are found here, but by the workers of other addresses.
     credited.is_elsewhere =
-        credited.is_mining && sees_other_nodes(view) &&
+        credited.is_mining && !view_is_fee_address(view, miner) && sees_other_nodes(view) &&
         (pace->last_at > wall_seconds(miner->figures.share_at) + CREDIT_DELAY_S ||
          exceeds(pace, pool_part * hashes_here(view, &miner->payout, pace->since)));
     return credited;

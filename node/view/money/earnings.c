@@ -5,6 +5,7 @@
 #include "node/view/work/chain.h"
 #include "node/view/work/hashrate.h"
 #include "node/view/work/work.h"
+#include "node/view/money/fee.h"
 #include "node/view/state.h"
 
 #define GAIN_MIN      1.1 // a smaller gain by a pool is within the noise of the hashrates
@@ -184,31 +185,35 @@ static void add_rates(struct address_rates *rates, const struct miner_view *mine
 {
     struct view_parts parts = view_parts(rates->view, &miner->payout, RATE_1H);
     double all = miner->figures.hashrates[RATE_1H], recent = miner->figures.hashrates[RATE_10M];
-    rates->shared.hashrate += all * parts.pool;
+    double kept = parts.pool - view_fee_part(rates->view, &miner->payout, RATE_1H);
+    double fee = view_fee_hashrate(rates->view, miner, RATE_1H), shared = all * kept + fee;
+    rates->shared.hashrate += shared;
     rates->shared.part += view_credit_part(rates->view, &miner->payout);
     // After a pause, the hour's average is too low.
-    rates->shared.ceiling += (recent > ODDS_TREND_MIN * all ? recent : all) * parts.pool;
+    rates->shared.ceiling += (recent > ODDS_TREND_MIN * all ? recent : all) * kept + fee;
     rates->solo += all * parts.solo;
     rates->foreign += all * parts.foreign;
     double aux = all * aux_part_here(rates->view);
-    rates->aux_shared += aux * parts.pool * view_aux_part(rates->view, &miner->payout);
+    rates->aux_shared +=
+        shared * aux_part_here(rates->view) * view_aux_part(rates->view, &miner->payout);
     rates->aux_solo += aux * parts.solo * aux_login_part(miner);
 }
 
 static void add_connected(void *context, const struct miner_view *miner)
 {
     struct address_rates *rates = context;
-    if (miner->connections == 0 || miner->figures.hashrates[RATE_1H] == 0)
+    double fee = view_fee_hashrate(rates->view, miner, RATE_1H);
+    if (fee == 0 && (miner->connections == 0 || miner->figures.hashrates[RATE_1H] == 0))
         return;
     if (miner->is_guest) {
         rates->guests_count++;
         return;
     }
     double all = miner->figures.hashrates[RATE_1H];
-    rates->all += all;
+    rates->all += all + fee;
     if (miner_book_has_guests(rates->view->books->miner_book)) {
         struct view_parts parts = view_parts(rates->view, &miner->payout, RATE_1H);
-        rates->sums.pool += all * parts.pool;
+        rates->sums.pool += all * parts.pool + fee;
         rates->sums.solo += all * parts.solo;
     }
     if (++rates->count <= ADDRESSES_MAX)

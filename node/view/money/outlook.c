@@ -4,6 +4,7 @@
 #include "node/view/work/chain.h"
 #include "node/view/work/choice.h"
 #include "node/view/work/hashrate.h"
+#include "node/view/money/fee.h"
 #include "node/view/state.h"
 
 #define NOT_COUNTED(blocks)                                                                        \
@@ -28,9 +29,13 @@ static bool has_workers(const struct view *view, const struct miner_view *miner)
 // What its workers at this node do; DOING_IDLE if they do nothing.
 static enum view_doing doing_here(const struct view *view, const struct miner_view *miner)
 {
+    const struct mint *mint = view->mining->work.mint;
+    bool has_fee_jobs = mint != nullptr && !mint->is_alone && !mint->is_solo &&
+                        view->mining->work.plan.jobs != WORK_JOBS_NONE;
+    if (has_fee_jobs && view_fee_hashrate(view, miner, RATE_1H) > 0)
+        return DOING_POOL;
     if (!has_workers(view, miner))
         return DOING_IDLE;
-    const struct mint *mint = view->mining->work.mint;
     struct view_parts parts = view_parts(view, &miner->payout, RATE_1H);
     if (parts.pool <= 0 && parts.solo <= 0)
         return DOING_FALL_BACK;

@@ -150,6 +150,24 @@ WORLD_TEST(fee_is_income_of_the_owner_and_its_payer_stays_a_guest)
     assert_int_equal(shoal_logged(scene.node, "own share failed"), 0);
 }
 
+WORLD_TEST(estimates_move_the_fee_from_the_customer_to_the_owner)
+{
+    struct scene scene = begin(scene_prepare(world), 25);
+    struct client *client = client_new(scene.node, "visitor");
+    struct rig *ben = hosting_connect(scene.node, "ben", nullptr);
+    rig_disconnect(scene.rig);
+    measure_fee(&scene, ben);
+    struct json_value customer = client_read(client, "addresses/%s", rig_address(ben));
+    struct json_value owner = client_read(client, "addresses/%s", fee_address(&scene));
+    double all = number_at(customer, "hashrate_1h");
+    assert_int_equal(integer_at(customer, "workers.0.fee_percent"), 25);
+    assert_float_equal((number_at(customer, "earnings.hashrate") / all), 0.75, 0.01);
+    assert_float_equal((number_at(owner, "earnings.hashrate") / all), 0.25, 0.01);
+    assert_string_equal(text_at(owner, "state"), "pool");
+    assert_float_equal((number_at(client_read(client, "status"), "income.own.hashrate") / all),
+                       0.25, 0.01);
+}
+
 WORLD_TEST(node_names_the_setting_that_keeps_it_from_charging)
 {
     struct scene scene = scene_prepare_merged(world);
