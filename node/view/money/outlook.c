@@ -1,6 +1,5 @@
 #include "node/view/money/outlook.h"
 #include <math.h>
-#include "node/view/miners/workers.h"
 #include "node/view/work/chain.h"
 #include "node/view/work/choice.h"
 #include "node/view/work/hashrate.h"
@@ -21,9 +20,17 @@ static const char *const doing_texts[] = {
 // A connection whose worker has fallen silent does no work.
 static bool has_workers(const struct view *view, const struct miner_view *miner)
 {
-    struct view_miner counted = view_miner(view, &miner->payout);
-    return miner->connections > 0 &&
-           (counted.workers_mining > 0 || counted.workers.of[WORKER_SILENT] == 0);
+    if (miner->connections == 0)
+        return false;
+    struct worker_counts counts =
+        miner_book_count_workers(view->books->miner_book, &miner->payout, view_now(view));
+    return counts.of[WORKER_MINING] + counts.of[WORKER_LOW] > 0 || counts.of[WORKER_SILENT] == 0;
+}
+
+static bool is_known(const struct view *view, const struct script *payout)
+{
+    struct miner_view miner;
+    return miner_book_find(view->books->miner_book, payout, view_now(view), &miner);
 }
 
 // What its workers at this node do; DOING_IDLE if they do nothing.
@@ -55,7 +62,7 @@ struct view_occupation view_occupation(const struct view *view, const struct min
     enum view_doing doing = doing_here(view, miner);
     if (credited.is_elsewhere)
         doing = doing == DOING_IDLE ? DOING_ELSEWHERE : DOING_POOL;
-    else if (doing == DOING_IDLE && !view_miner(view, &miner->payout).is_known)
+    else if (doing == DOING_IDLE && !is_known(view, &miner->payout))
         doing = DOING_ABSENT;
     // Before shared payouts start, the share-chain does not tell whom a block will pay.
     bool is_shared = mint == nullptr || !mint->is_solo;
@@ -154,7 +161,8 @@ static const char *explain(const struct view *view, enum view_doing doing,
 struct view_outlook view_outlook(const struct view *view, const struct script *payout)
 {
     const struct mint *mint = view->mining->work.mint;
-    const struct miner_view miner = view_miner(view, payout).book;
+    struct miner_view miner = {.payout = *payout};
+    (void)miner_book_find(view->books->miner_book, payout, view_now(view), &miner);
     enum view_doing doing = view_occupation(view, &miner).doing, here = doing_here(view, &miner);
     struct view_outlook outlook = {.state = doing_texts[doing],
                                    .credit_part = view_credit_part(view, payout)};
