@@ -18,7 +18,7 @@ struct luck_span {
     const char *name;
     int64_t length_s; // 0: all
     int64_t since;
-    uint64_t found, found_here;
+    uint64_t found, found_here, lost;
     uint64_t easy; // of the found blocks; they need no luck
     double expected, luck;
 };
@@ -31,6 +31,8 @@ static const struct column span_columns[] = {
            .head = "blocks (COIN)"),
     COLUMN("found_here", luck_span, found_here, COUNT, "Of these, found by miners of this node.",
            .head = "found here"),
+    COLUMN("lost", luck_span, lost, COUNT, "Of the found blocks, those that pay nothing.",
+           .head = "lost"),
     COLUMN("expected", luck_span, expected, ESTIMATE,
            "Blocks that the credited work finds on average.", .head = "expected"),
     COLUMN("luck", luck_span, luck, ESTIMATE,
@@ -87,15 +89,22 @@ static void add_expected(const struct document_sources *sources, struct luck_spa
 }
 
 static void add_found(const struct document_sources *sources, struct luck_span *spans,
-                      size_t spans_count)
+                      size_t spans_count, int64_t known)
 {
+    uint32_t first = document_first_known(sources);
     struct ledger_list blocks = ledger_blocks(sources->books->ledger, COIN_OWN);
     for (size_t i = 0; i < blocks.count; i++) {
         const struct ledger_block *block = blocks.items[i];
         bool is_here = block_is_found_here(block) && ledger_has_pool_share(block);
+        // The header of a block can be older than the first link, which has credited its work.
+        int64_t time = block->link_height >= first && block->time < known ? known : block->time;
+        // As in the standings, a block counts even if it has never reached the chain.
+        bool is_lost = ledger_has_pool_share(block) &&
+                       (block_is_lost(block) || block->state == BLOCK_ORPHANED);
         for (size_t j = 0; j < spans_count; j++) {
-            bool is_found = ledger_is_pool_block(block) && block->time >= spans[j].since;
+            bool is_found = (ledger_is_pool_block(block) || is_lost) && time >= spans[j].since;
             spans[j].found += is_found;
+            spans[j].lost += is_found && is_lost;
             spans[j].easy += is_found && chain_bits_are_easy(sources->pool->chain, block->bits);
             spans[j].found_here += is_here && block->find.found_at >= spans[j].since ? 1 : 0;
         }
@@ -125,7 +134,7 @@ static void put_spans(struct sink *sink, const void *)
         spans[i].since = begin > known ? begin : known;
     }
     add_expected(sources, spans, count);
-    add_found(sources, spans, count);
+    add_found(sources, spans, count, known);
     double work = view_income(sources->view).block.work;
     for (size_t i = 0; i < count; i++) {
         spans[i].luck =

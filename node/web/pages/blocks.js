@@ -2,7 +2,7 @@
 import { setText } from '../widgets/dom.js';
 import { waitWords } from '../figures/odds.js';
 import { fillPager, makePager, pathAt } from '../widgets/pager.js';
-import { blockColumnsOf, blockLink, fateOf, fillFacts, fillFigures, lossWords,
+import { blockColumnsOf, blockLink, fateOf, fillFacts, fillFigures, isPaid, lossWords,
          makeCard, makeFacts, makeFigures, makeFold, payeeCell, setLead, setTitle,
          showProblem } from '../widgets/parts.js';
 import { fillPlace, makeTablePlace } from '../widgets/table.js';
@@ -38,7 +38,8 @@ function luckFigures({ spans }) {
         found === all.found && expected === all.expected);
     return (isYoung ? [all] : spans).map((span) => ({
         label: SPANS[span.name] ?? span.name, value: `${count(span.found)} found`,
-        note: `${OWN_MONEY.chain()} blocks; ${luckWords(span)}` }));
+        note: `${OWN_MONEY.chain()} blocks${span.lost > 0 ? `, ${count(span.lost)} of them lost` : ''}; ` +
+            luckWords(span) }));
 }
 
 /** @type {Column<{ is_solo?: boolean, luck?: number | null }>} */
@@ -123,6 +124,8 @@ function poolColumnsOf(money) {
         { label: 'Paid', kind: 'number', cell: (block) => (
             block.place === 'orphaned' || block.loss ? { main: 'nothing' } :
             block.outputs_count === null ? { main: 'no longer stored' } :
+            !isPaid(block) && !block.is_unconfirmed ?
+                { main: 'not yet', note: `worth ${blockValue(money, block.value_sats ?? '0')}` } :
             { main: blockValue(money, block.value_sats ?? '0'),
               note: `to ${counted(block.outputs_count, 'address', 'addresses')}` +
                   (block.is_unconfirmed ? ', if confirmed' : '') }) },

@@ -39,7 +39,8 @@ function valueCell(row) {
     case 'best_share': return { main: difficulty(row.best_difficulty ?? 0) };
     case 'streak': return { main: counted(row.period === 'all' ? row.streak_longest_days :
         row.streak_days, 'day') };
-    default: return { main: counted(row.blocks, `${OWN_MONEY.chain()} block`) };
+    default: return { main: counted(row.blocks, `${OWN_MONEY.chain()} block`),
+                      note: 'including any lost ones' };
     }
 }
 

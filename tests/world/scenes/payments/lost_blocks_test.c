@@ -116,6 +116,9 @@ WORLD_TEST(spoiled_block_is_a_fault_at_every_node_and_is_reported_once)
     assert_loss(trio.lender, COIN_OWN, "rejected");
     assert_loss(trio.other, COIN_OWN, "rejected");
     assert_loss(trio.borrower, COIN_OWN, "undelivered");
+    struct json_value luck = value_at(shoal_ask(trio.other.node, "luck"), "spans.2");
+    assert_int_equal(integer_at(luck, "lost"), 1);
+    assert_int_equal(integer_at(luck, "found"), 1);
     assert_false(truth_at(shoal_ask(trio.borrower.node, "blocks"), "blocks.0.is_unconfirmed"));
     assert_contains(shoal_run(trio.borrower.node, "blocks"), "lost: undelivered");
     assert_string_equal(text_at(problems_of(trio.borrower), "0.level"), "error");

@@ -123,7 +123,9 @@ WORLD_TEST(each_payment_is_listed_once_after_any_changes_of_the_pool)
     assert_int_equal(count_at(client_read(owner.admin, "payouts/history"), "blocks"), 0);
     struct json_value luck = client_read(owner.admin, "luck");
     assert_false(json_is_present(json_get(json_get(luck, "round"), "last_block_at")));
+    world_advance(world, 20 * SECOND); // the block's header is older than the pool's first link
     paid[2] = pay(&owner, "ana.rig", nullptr);
+    assert_int_equal(integer_at(client_read(owner.admin, "luck"), "spans.2.found"), 1);
     work = work_of(&owner, ana);
     change(&owner, owner.first, daemon);
     assert_true(work_of(&owner, ana) == work);
