@@ -29,13 +29,14 @@ static void fill_in_times(const struct draft *draft)
     }
 }
 
-// The history follows the node into a real pool, and the overview shows only titles.
-static void name_test_coins(struct notify_message *message)
+// The overview shows only titles. Their coin is in doubt with merged mining, and for test coins,
+// because the history follows the node into a real pool.
+static void name_coin(const struct pool *pool, struct notify_message *message)
 {
     size_t size = strlen(message->title);
-    if (strcmp(message->coin, TEST_COINS_UNIT) == 0 &&
-        strstr(message->title, TEST_COINS_UNIT) == nullptr)
-        snprintf(message->title + size, sizeof(message->title) - size, " (%s)", TEST_COINS_UNIT);
+    bool is_in_doubt = pool->aux_chain != nullptr || strcmp(message->coin, TEST_COINS_UNIT) == 0;
+    if (is_in_doubt && strstr(message->title, message->coin) == nullptr)
+        snprintf(message->title + size, sizeof(message->title) - size, " (%s)", message->coin);
 }
 
 static void fill_in(const struct draft *draft, const struct script *payout)
@@ -65,7 +66,7 @@ static void fill_in(const struct draft *draft, const struct script *payout)
         message->height = draft->facts[draft->count - 1]->height;
     }
     kind->write(draft);
-    name_test_coins(message);
+    name_coin(draft->pool, message);
 }
 
 bool compose_message(const struct notify_event *event, const struct pool *pool,

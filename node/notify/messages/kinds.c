@@ -486,7 +486,9 @@ static void write_best_share(const struct draft *draft)
     duration_since(draft, first->since, duration);
     draft_title(draft, "New best share: %s", best);
     draft_text(draft, "The last record of %s stood for %s.", address, duration);
-    if (first->usual > first->value)
+    if (first->usual > first->value && draft->pool->aux_chain != nullptr)
+        draft_text(draft, " A %s block needs %s.", chain_title(draft->pool->chain), block);
+    else if (first->usual > first->value)
         draft_text(draft, " A block needs %s.", block);
 }
 

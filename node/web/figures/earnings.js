@@ -232,9 +232,9 @@ function soloFigures({ value_sats: sats, aux_value_sats: auxSats = null, ...chan
 function bestFigures({ best_difficulty: best, earnings: { best_part: part } }, status) {
     if (best === null)
         return [];
-    const note = part === null ? '' : part >= 1 ? 'enough for a block' :
+    const note = part === null ? '' : part >= 1 ? `enough for a ${OWN_MONEY.chain()} block` :
         `${part > 0.1 ? percent(part) : `1/${count(Number((1 / part).toPrecision(2)))}`} of the ` +
-            `${difficulty(status.network_difficulty ?? 0)} that a block needs`;
+            `${difficulty(status.network_difficulty ?? 0)} that a ${OWN_MONEY.chain()} block needs`;
     return [{ label: 'Best share', value: difficulty(best), note }];
 }
 

@@ -59,7 +59,7 @@ function amountCell(paid) {
     if (isPaid(paid))
         return paidCell(paid.money, paid);
     return paid.place === 'orphaned' || paid.loss ?
-        { main: 'nothing', note: `${paid.place ?? 'lost'} block` } :
+        { main: 'nothing', note: `${paid.place ?? 'lost'} ${paid.money.chain()} block` } :
         { main: amount, note: paid.is_unconfirmed ? 'unconfirmed' : 'not paid yet' };
 }
 

@@ -54,7 +54,7 @@ async function judgeEfficiency(watched) {
     await watched.whileChanged(change, async () => {
         await watched.goTo('');
         await watched.checkText('the overview has the useful part of both coins',
-                                '#efficiency-fold', (text) => /70\.0.*55\.0/s.test(text));
+                                '#efficiency-fold', (text) => /dev\S+ 70\.0.*55\.0/s.test(text));
         await watched.unfold('efficiency');
         await watched.checkText('one click shows the losses, and what a lone node cannot measure',
                                 '#efficiency',

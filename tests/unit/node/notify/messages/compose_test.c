@@ -95,6 +95,21 @@ UNIT_TEST(count_of_blocks_names_their_coin)
     }
 }
 
+UNIT_TEST(title_of_one_block_names_its_coin_with_merged_mining)
+{
+    static const char *const kinds[] = {"block", "unconfirmed_block", "lost_block"};
+    struct notify_message message;
+    struct pool pool = *farm_pool();
+    struct notify_fact fact = worker_fact("rig1", 1);
+    pool.aux_chain = aux_chain_usual(chain_params_by_name("litecoin"));
+    snprintf(fact.coin, sizeof(fact.coin), "DOGE");
+    for (size_t i = 0; i < 3; i++) {
+        struct notify_event event = {.kind = kinds[i], .at = {NOW_MS}, .facts = &fact, .count = 1};
+        assert_true(compose_message(&event, &pool, nullptr, &message));
+        assert_non_null(strstr(message.title, "DOGE"));
+    }
+}
+
 UNIT_TEST(every_title_about_test_coins_names_them_once)
 {
     static const char *const kinds[] = {"block",       "unconfirmed_block",   "lost_block",
