@@ -137,8 +137,7 @@ static bool has_share_of(const struct best_shares *list, const char *worker)
 }
 
 // The list may have had no room for the best shares of the other workers.
-void group_drop_best(const struct miner_book *book, struct payout_group *group,
-                     const struct worker *dropped)
+void group_drop_best(const struct miner_book *book, struct payout_group *group, const char *dropped)
 {
     struct best_shares *old = group->best;
     struct worker_walk walk = worker_order_walk(&group->workers, 0);
@@ -147,7 +146,8 @@ void group_drop_best(const struct miner_book *book, struct payout_group *group,
     for (size_t i = 0; old != nullptr && i < old->count; i++) {
         const struct best_share *share = &old->items[i];
         const struct worker *finder = miner_book_worker(book, &group->payout, share->worker);
-        if (finder == nullptr || (finder != dropped && !finder->is_removed))
+        if ((dropped == nullptr || strcmp(share->worker, dropped) != 0) &&
+            (finder == nullptr || !finder->is_removed))
             group_add_best(group, share->difficulty, share->at, share->worker);
     }
     for (const struct worker *worker; (worker = worker_order_next(&walk)) != nullptr;) {
@@ -168,19 +168,19 @@ void miner_book_reset_best(struct miner_book *book, const struct script *payout,
 {
     struct payout_group *group = miner_book_group(book, payout);
     const struct worker *named = name == nullptr ? nullptr : miner_book_worker(book, payout, name);
-    if (group == nullptr || (name != nullptr && named == nullptr))
+    if (group == nullptr)
         return;
     struct worker_walk walk = worker_order_walk(&group->workers, 0);
     for (struct worker *worker; (worker = worker_order_next(&walk)) != nullptr;) {
-        if (named != nullptr && worker != named)
+        if (name != nullptr && worker != named)
             continue;
         worker->tally.best_difficulty = 0;
         worker->tally.best_at.ms = 0;
         worker->is_changed = true;
     }
-    if (named == nullptr && group->best != nullptr)
+    if (name == nullptr && group->best != nullptr)
         group->best->count = 0;
-    group_drop_best(book, group, named);
+    group_drop_best(book, group, name);
     keep_some(book, worker_order_walk(&group->workers, 0), group->workers.count, now);
     miner_book_keep_group(book, group, now);
 }

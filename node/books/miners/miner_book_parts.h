@@ -248,7 +248,7 @@ void group_add_best(struct payout_group *group, double difficulty, struct wall_t
                     const char *worker);
 // Drops the address's best shares of its removed workers, and of `dropped` unless that is nullptr.
 void group_drop_best(const struct miner_book *book, struct payout_group *group,
-                     const struct worker *dropped);
+                     const char *dropped);
 // True if a connected worker has had no accepted share for longer than luck explains.
 bool worker_is_silent(const struct worker *worker, struct now now);
 // The time of its last accepted share, or of one that it has passed on as a proxy.

@@ -314,6 +314,27 @@ static struct worker *only_one(const struct worker_list *list, struct wall_time 
     return first != nullptr && first->seen_at.ms > since.ms && is_alone ? first : nullptr;
 }
 
+// The records are put at once, because the log of work has these shares under the old name.
+static void inherit(const struct miner_book *book, struct worker *heir, const struct worker *old,
+                    struct now now)
+{
+    struct best_shares *best = heir->group->best;
+    for (size_t verdict = 0; verdict < STRATUM_VERDICTS_COUNT; verdict++)
+        tally_count(&heir->tally, verdict, tally_shares(&old->tally, verdict));
+    if (old->tally.best_difficulty > heir->tally.best_difficulty) {
+        heir->tally.best_difficulty = old->tally.best_difficulty;
+        heir->tally.best_at = old->tally.best_at;
+    }
+    for (size_t i = 0; best != nullptr && i < best->count; i++) {
+        char *name = best->items[i].worker;
+        if (strcmp(name, old->entry->name) == 0)
+            snprintf(name, sizeof(best->items[i].worker), "%s", heir->entry->name);
+    }
+    miner_book_keep_worker(book, heir, now);
+    if (!heir->group->is_evicted)
+        miner_book_keep_group(book, heir->group, now);
+}
+
 // A renamed device comes back as a new worker from the same IP address. Its old name would count as
 // away, so it is forgotten. Several devices behind one router cannot be told apart and keep their
 // names.
@@ -321,12 +342,14 @@ static void forget_renamed(struct miner_book *book, const struct worker_host *ho
 {
     if (host == nullptr)
         return;
-    const struct worker *fresh = only_one(&host->present, (struct wall_time){INT64_MIN});
+    struct worker *fresh = only_one(&host->present, (struct wall_time){INT64_MIN});
     struct worker *old = only_one(&host->absent, (struct wall_time){now.wall.ms - WORKER_AWAY_MS});
     if (fresh != nullptr && old != nullptr && old->origin == fresh->origin &&
         strcmp(old->facts->device, fresh->facts->device) == 0 &&
-        fresh->tally.rate.started.ms >= old->silent_since.ms)
+        fresh->tally.rate.started.ms >= old->silent_since.ms) {
+        inherit(book, fresh, old, now);
         worker_forget(book, old);
+    }
 }
 
 void miner_book_forget_inactive(struct miner_book *book, struct now now)
@@ -372,7 +395,8 @@ void worker_leave(struct miner_book *book, struct worker *worker, struct now now
     if (worker->connections == 0)
         idle_add(book, worker);
     // Connections are cheap to make, so names without accepted work are not saved.
-    if (worker->connections == 0 && worker->speed <= 0 && worker->tally.work_accepted <= 0)
+    if (worker->connections == 0 && worker->speed <= 0 && worker->tally.work_accepted <= 0 &&
+        worker->tally.best_difficulty <= 0)
         worker_forget(book, worker);
     else
         forget_renamed(book, worker->host, now);

@@ -184,6 +184,39 @@ UNIT_TEST(renamed_device_does_not_leave_its_old_name, set_up, tear_down)
     assert_int_equal(count(fixture, WORKER_AWAY), 0);
 }
 
+static struct best_shares best_shares_of(const struct fixture *fixture)
+{
+    struct best_shares best;
+    miner_book_best_shares(fixture->book, nullptr, &best);
+    return best;
+}
+
+static void mine_and_leave(struct fixture *fixture)
+{
+    connect_from(fixture, 1, 1, "old", "192.0.2.7:4000");
+    judge(fixture, 1, STRATUM_ACCEPTED, 3);
+    pass_s(fixture, 60);
+    miner_book_gone(fixture->book, (struct channel_id){1}, fixture->now);
+}
+
+UNIT_TEST(renamed_device_keeps_its_shares_and_can_reset_the_best, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    const struct script payout = maker_script(1);
+    struct worker_view worker;
+    mine_and_leave(fixture);
+    pass_s(fixture, 20);
+    connect_from(fixture, 2, 1, "new", "192.0.2.7:4001");
+    struct best_shares best = best_shares_of(fixture);
+    assert_int_equal(best.count, 1);
+    assert_string_equal(best.items[0].worker, "new");
+    assert_true(miner_book_find_worker(fixture->book, &payout, "new", fixture->now, &worker));
+    assert_true(worker.figures.best_difficulty == best.items[0].difficulty);
+    assert_int_equal(worker.figures.shares[STRATUM_ACCEPTED], 1);
+    miner_book_reset_best(fixture->book, &payout, "new", fixture->now);
+    assert_int_equal(best_shares_of(fixture).count, 0);
+}
+
 UNIT_TEST(device_that_leaves_others_at_its_address_is_away, set_up, tear_down)
 {
     struct fixture *fixture = *state;
