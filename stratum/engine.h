@@ -77,7 +77,8 @@ struct refused_ring {
     struct refused_entry {
         struct stratum_refused_device device;
         struct mono_time logged_at;
-        bool is_settled; // The device has worked since, so reports omit it.
+        bool is_of_login; // The miner did not get as far as a login that was accepted.
+        bool is_settled;  // The device has worked since, so reports omit it.
     } entries[STRATUM_REFUSED_MAX];
     struct ring order;
     struct token_bucket log_lines;

@@ -41,12 +41,18 @@ struct stratum_refused_device device_describe(const struct channel *channel, con
     return device;
 }
 
+static struct refused_entry *find(struct refused_ring *ring,
+                                  const struct stratum_refused_device *device);
+
 // A device that keeps reconnecting, or stays at the fall-back pool, is reported once.
 static void record(const struct channel *channel, const struct stratum_refused_device *device)
 {
     struct stratum *stratum = channel->session->engine;
     turned_away_settle(channel, REBUFF_INVALID_SHARE); // this report explains its invalid shares
-    if (refused_ring_add(&session_entrance(channel->session)->refused, device, stratum->now.mono))
+    struct refused_ring *ring = &session_entrance(channel->session)->refused;
+    bool is_due = refused_ring_add(ring, device, stratum->now.mono);
+    find(ring, device)->is_of_login = false;
+    if (is_due)
         stratum->events.device_refused(stratum->events.context, device);
 }
 
@@ -475,6 +481,20 @@ void device_note_working(const struct channel *channel)
         entry->is_settled = true;
 }
 
+// A corrected login has another name, so host and user agent identify the miner, as for its alert.
+// Another such miner is listed again at its next attempt.
+void device_note_login(const struct channel *channel)
+{
+    const struct session *session = channel->session;
+    struct refused_ring *ring = &session_entrance(channel->session)->refused;
+    for (size_t i = 0; i < ring->order.count && !channel->is_authorized; i++) {
+        struct refused_entry *entry = &ring->entries[i];
+        entry->is_settled |= entry->is_of_login &&
+                             is_same_host(entry->device.address, session->peer.text) &&
+                             strcmp(entry->device.user_agent, session->user_agent) == 0;
+    }
+}
+
 static struct refused_entry *from_newest(struct refused_ring *ring, size_t age)
 {
     return &ring->entries[ring_from_newest(&ring->order, age, STRATUM_REFUSED_MAX)];
@@ -520,6 +540,7 @@ bool refused_ring_add(struct refused_ring *ring, const struct stratum_refused_de
         entry->logged_at.ms = now.ms - REPEAT_MS;
     entry->device = *device;
     entry->device.refused_at = now;
+    entry->is_of_login = true;
     entry->is_settled = false;
     if (is_shared)
         entry->device.user[owner_size(device->user)] = '\0';

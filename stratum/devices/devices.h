@@ -35,6 +35,8 @@ void device_refuse_broken(struct channel *channel, const struct job *control);
 void device_report_namesake(const struct channel *channel, const struct screening_verdict *verdict);
 // Takes the device off the list of refused miners. Call it for a valid share on a job of the pool.
 void device_note_working(const struct channel *channel);
+// Takes its refused logins off that list. Call it for a login that is accepted.
+void device_note_login(const struct channel *channel);
 // Returns the size of the largest coinbase that the device accepts, or 0 if no limit is known.
 uint32_t device_coinbase_max(const struct channel *channel);
 // Returns true if `most`, a result of device_coinbase_max, is a limit that is only presumed.

@@ -260,6 +260,7 @@ bool login_accept(struct channel *channel, const struct login *login, const stru
                   LOG_TEXT("user", channel->user.text));
     set_options(channel, &login->fields);
     turned_away_settle(channel, REBUFF_LOGIN);
+    device_note_login(channel);
     if (channel->session->is_subscribed && !device_check(channel, id))
         return false;
     channel_set_authorized(channel, true);

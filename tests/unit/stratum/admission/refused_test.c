@@ -62,8 +62,10 @@ UNIT_TEST(site_with_a_mistyped_address_is_served_as_soon_as_it_is_corrected)
     struct rig *rig = rig_with_log(&logged);
     for (size_t i = 0; i < 300; i++)
         assert_false(is_let_in(rig, WRONG_ADDRESS, i % 60));
+    assert_int_equal(list_of(rig).count, 1);
     for (size_t i = 0; i < 60; i++)
         assert_true(is_let_in(rig, RIG_ADDRESS, i));
+    assert_int_equal(list_of(rig).count, 0);
     assert_int_equal(rig_totals(rig).bans, 0);
     rig_free(rig);
 }
