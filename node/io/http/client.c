@@ -141,6 +141,10 @@ static void finish(struct http_exchange *exchange, CURLcode code)
     if (code == CURLE_PEER_FAILED_VERIFICATION)
         authorities_advise(exchange->client->authorities, exchange->easy, exchange->detail,
                            sizeof(exchange->detail));
+    // Only a server with TLS sends an alert. For any other, OpenSSL's text names no cause.
+    if (code == CURLE_SSL_CONNECT_ERROR && strstr(exchange->detail, "alert") == nullptr)
+        snprintf(exchange->detail, sizeof(exchange->detail),
+                 "the TLS handshake failed; if the server has no TLS, use http:// in its URL");
     if (answer.result == HTTP_OK)
         answer.status = (int)status;
     else

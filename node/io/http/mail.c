@@ -150,6 +150,8 @@ static void explain(CURL *easy, CURLcode result, char detail[CURL_ERROR_SIZE],
         authorities_advise(nullptr, easy, detail, CURL_ERROR_SIZE);
     if (result == CURLE_USE_SSL_FAILED)
         text = "the server offers no STARTTLS, and the password is sent only over TLS";
+    if (result == CURLE_SSL_CONNECT_ERROR && strstr(text, "alert") == nullptr)
+        text = "the TLS handshake failed; check the port, and whether it needs smtp:// or smtps://";
     answer->status = 0;
     snprintf(answer->text, sizeof(answer->text), "%s", text);
 }

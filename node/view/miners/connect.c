@@ -167,11 +167,16 @@ static void add_session(void *context, const struct stratum_session_line *sessio
         struct ip ip = ip_of(session->peer->text);
         refusal->is_solved |= ip_equal(&ip, &refusal->ip);
     }
-    if (page->address[0] == '\0' || !script_equal(&session->payee->payout, &page->payout) ||
-        (worker != nullptr && strcmp(worker, session->worker) != 0))
+    if (page->address[0] == '\0' || !script_equal(&session->payee->payout, &page->payout))
         return;
-    page->connections++;
-    page->shares += *session->accepted;
+    if (worker == nullptr || strcmp(worker, session->worker) == 0) {
+        page->connections++;
+        page->shares += *session->accepted;
+    } else if (session->connected_at.ms >= page->other_since.ms) {
+        page->has_other = true;
+        page->other_since = session->connected_at;
+        snprintf(page->other_worker, sizeof(page->other_worker), "%s", session->worker);
+    }
 }
 
 static void begin_page(const struct view *view, const struct connect_question *question,

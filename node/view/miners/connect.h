@@ -4,6 +4,7 @@
 #define SHOAL_NODE_VIEW_MINERS_CONNECT_H
 
 #include "node/base/error.h"
+#include "node/base/limits.h"
 #include "node/base/addresses/ip.h"
 #include "node/coin/address.h"
 #include "node/view/view.h"
@@ -41,6 +42,10 @@ struct view_connect {
     bool has_aux, has_aux_daemon, is_aux_refused, is_local_only, is_self_signed, is_visitor;
     char certificate[VIEW_CERTIFICATE_SIZE]; // the self-signed one, if miners get it
     uint64_t connections, shares, known_workers;
+    // The newest connection of the address that has another worker name.
+    bool has_other;
+    char other_worker[LIMIT_WORKER_NAME + 1];
+    struct wall_time other_since;
     size_t refusals_count;
     struct view_refusal refusals[VIEW_REFUSALS_MAX];
     // Private

@@ -104,6 +104,13 @@ function* stepsOf(answer, stratum, hasValues) {
                     'Wait for it, or give up these coins above until it works.' };
         return;
     }
+    if (connections === 0 && typeof answer.other_worker === 'string') {
+        yield { tone: 'ok', text: 'A miner with this address is connected ' +
+                    (answer.other_worker === '' ? 'without a name' : `as “${answer.other_worker}”`),
+                note: 'If that is this device, you are done. If not, save the values, and restart it.',
+                links: [[`./${minerLink(address)}`, 'Open its page']] };
+        return;
+    }
     if (connections === 0) {
         yield { tone: 'idle', text: 'Waiting for your miner',
                 note: 'Save the values, and restart it. If nothing appears within a minute, check host, ' +

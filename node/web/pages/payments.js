@@ -4,7 +4,7 @@
 import { choicePathOf, makeAddressChoice } from '../cards/address_choice.js';
 import { make, partOf, rebuild, setText, setTone } from '../widgets/dom.js';
 import { ADDRESSES_PATH, isUnusualGap, pathOf as minerPathOf } from '../figures/earnings.js';
-import { makeField, makeOutcome, save, showFailure } from '../widgets/forms.js';
+import { makeField, makeOutcome, save, showFailure, whileBusy } from '../widgets/forms.js';
 import { makeNextPayout } from '../cards/next_payout.js';
 import { makePaidAddresses, makeSignInNote, ownPathOf, showsOwn } from '../cards/own_payments.js';
 import { fillPager, makePager, pathAt } from '../widgets/pager.js';
@@ -37,9 +37,9 @@ function pathOf(address, what, query) {
     return `addresses/${encodeURIComponent(address)}/${what}?${new URLSearchParams(given)}`;
 }
 
-const FORMATS = [['comma', 'Spreadsheet: 0.5, separated by commas'],
-                 ['decimal-comma', 'Spreadsheet: 0,5, separated by semicolons'],
-                 ['semicolon', 'Spreadsheet: 0.5, separated by semicolons'],
+const FORMATS = [['comma', 'Sheet: 0.5, commas'],
+                 ['decimal-comma', 'Sheet: 0,5, semicolons'],
+                 ['semicolon', 'Sheet: 0.5, semicolons'],
                  ['koinly', 'Koinly'],
                  ['cointracking', 'CoinTracking']];
 /** @type {Record<string, (() => string) | undefined>} */
@@ -49,6 +49,7 @@ const IMPORT_HINTS = {
     cointracking: () => 'Use the CSV Import of CoinTracking. Your account there must have the ' +
         `time zone of the file, ${zone()}, and the currency of any prices that you enter.`,
 };
+const ROWS_SEARCHED_BYTES = 65536;
 const SEMICOLON_REGIONS = ['CH', 'LI'];
 
 /** @returns {string} The CSV format that spreadsheets of this country expect. */
@@ -76,6 +77,18 @@ async function request(path, outcome) {
     if (detail !== '')
         showFailure(outcome, { detail, parameter });
     return answer && body && { body, headers: answer.headers };
+}
+
+/**
+ * Saves a CSV file, unless it has only its header and notes.
+ * @param {Blob} body @param {string} name @param {HTMLElement} outcome
+ */
+async function saveRows(body, name, outcome) {
+    const [, ...rows] = (await body.slice(0, ROWS_SEARCHED_BYTES).text()).split('\n');
+    if (rows.some((row) => !/^("?Note:|\s*$)/.test(row)))
+        save(body, name);
+    else
+        setMessage(outcome, 'This period has nothing to list, so no file was saved.');
 }
 
 /** @param {...string} words - Empty ones are left out. @returns {string} */
@@ -116,7 +129,7 @@ function makeQuery(fields, deeds) {
     form.addEventListener('submit', (event) => {
         event.preventDefault();
         const button = buttons.find((each) => each === event.submitter) ?? buttons[0];
-        deeds[button.value](Object.fromEntries(new FormData(form)), outcome);
+        whileBusy(button, async () => deeds[button.value](Object.fromEntries(new FormData(form)), outcome));
     });
     return form;
 }
@@ -235,8 +248,9 @@ async function downloadPayments({ address, places }, values, outcome, notes) {
         return;
     }
     const program = values.format in IMPORT_HINTS ? values.format : '';
-    save(file.body, fileName('payments', values.since, values.until, program));
-    showNotes(notes, rows.map(({ text }) => `Note on this file: ${text}`));
+    await saveRows(file.body, fileName('payments', values.since, values.until, program), outcome);
+    showNotes(notes, rows.map(({ text }) =>
+        `Note on this file: ${text.replace(/ \(--price .*?\)/, ' above')}`));
 }
 
 /** @param {Chosen} chosen */
@@ -339,7 +353,7 @@ function makeStatementCard(chosen) {
             const file =
                 await request(path('statement.csv', { ...values, format: usualFormat() }), outcome);
             if (file !== null)
-                save(file.body, fileName('statement', values.since, values.until));
+                await saveRows(file.body, fileName('statement', values.since, values.until), outcome);
         },
     });
     const showMethod = () => {

@@ -5,7 +5,7 @@ import { make } from '../widgets/dom.js';
 import { waitWords } from '../figures/odds.js';
 import { fillFigures, makeCard, makeChoice, makeFigures, markChoice, minerLink, nameOf,
          namesByAddress, payeeCell, setLead, setTitle, showProblem } from '../widgets/parts.js';
-import { fillPager, makePager, pathAt, startOf } from '../widgets/pager.js';
+import { fillPager, hrefOf, makePager, pathAt, startOf } from '../widgets/pager.js';
 import { makePublicNodes } from '../cards/public_nodes.js';
 import { smoothed } from '../charts/smoothing.js';
 import { fillPlace, makeTablePlace } from '../widgets/table.js';
@@ -64,7 +64,7 @@ function spanOf(places) {
  * @param {number} now
  */
 function showHashrate({ chart, spans }, { hashrates }, places, now) {
-    markChoice(spans, spanOf(places), (name) => `#/pool?span=${name}`);
+    markChoice(spans, spanOf(places), (name) => hrefOf(places, 'span', [name]));
     if (hashrates === null)
         return;
     const { ends_at: end, step_s: step } = hashrates;

@@ -56,15 +56,19 @@ export function makeTokens(context) {
     });
     const place = make('div', {});
     list.body.append(place);
+    /** @type {Map<string, string>} By id. */
+    let labels = new Map();
     followActions(list.card, list.outcome, context.csrf, { revoke: {
-        question: (id) => `Revoke the token ${id}? Programs that use it lose access.`,
+        question: (id) => `Revoke the token “${labels.get(id)}”? Programs that use it lose access.`,
         method: 'DELETE', path: (id) => `tokens/${encodeURIComponent(id)}`, done: 'Revoked.',
         onDone: () => context.renew('tokens', 'audit') } });
     return { ...list, showForm: (/** @type {Api['Role']} */ role) =>
                  rebuild(place, role, () => [formFor(role)]),
-             show: (/** @type {Api['Tokens']} */ { tokens, now }) =>
+             show: (/** @type {Api['Tokens']} */ { tokens, now }) => {
+                 labels = new Map(tokens.map(({ id, label }) => [id, label]));
                  fillPlace(list.place, tokens.map((token) => ({ ...token, now })), {
-                     key: (token) => token.id, shownMax: ROWS_SHOWN, empty: 'No tokens.' }) };
+                     key: (token) => token.id, shownMax: ROWS_SHOWN, empty: 'No tokens.' });
+             } };
 }
 
 /** @type {Column<Api['Accounts']['accounts'][number] & Now>[]} */

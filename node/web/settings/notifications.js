@@ -132,7 +132,7 @@ const AUDIENCE = { name: 'audience', optional: true,
 function answerCell({ answer, waiting, now }) {
     const note = waiting === 0 ? undefined : `${counted(waiting, 'message')} waiting`;
     if (answer === null)
-        return { main: 'no message yet', note, tone: 'none' };
+        return { main: 'none since the node started', note, tone: 'none' };
     return { main: `${answer.text}, ${ago(answer.at, now)}`, note,
              tone: answer.result === 'delivered' ? 'ok' : 'bad' };
 }
@@ -205,6 +205,7 @@ function makeAddition(context, listed) {
 function followTests(card, outcome, context) {
     /** @type {{ id: string, answers: number, until: number } | null} */
     let test = null;
+    let isSending = false;
     /** @param {string} text @param {Tone} tone */
     const say = (text, tone) => {
         setTone(outcome, tone);
@@ -223,11 +224,13 @@ function followTests(card, outcome, context) {
     };
     card.addEventListener('click', async (event) => {
         const { action, about = '' } = buttonOf(event)?.dataset ?? {};
-        if (action !== 'test')
+        if (action !== 'test' || isSending)
             return;
         say('Sending...', 'none');
+        isSending = true;
         const { document, problem } = await send('POST', `notifications/${about}/test`, undefined,
                                                  context.csrf());
+        isSending = false;
         if (problem)
             return showFailure(outcome, problem);
         test = { id: about, answers: document.answers, until: Date.now() + ANSWER_WAIT_MS };

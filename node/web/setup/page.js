@@ -7,6 +7,7 @@ import { whileBusy } from '../widgets/forms.js';
 import { makeRestore } from '../settings/restore.js';
 import { movedPage } from '../settings/kinds/all.js';
 import { testNetworkOf } from '../settings/kinds/daemon.js';
+import { poolNameOf } from '../settings/kinds/pool.js';
 import { worthlessWords } from '../frame/banners.js';
 import { keep, readKept, withoutSecrets } from './kept.js';
 import { followLinks } from './links.js';
@@ -33,11 +34,21 @@ const kept = readKept();
 const inputs = { survey: null, answers: kept?.answers ?? {}, replies: {}, faults: [], wrong: {} };
 let knowsOfAccount = false; // the owner was told that the node has one
 let typingTimer = 0;
+let faultsLine = ''; // as last shown beside the last button
 let checks = Promise.resolve();
+
+/** @param {number} faults - Their number. */
+function showFaultsLine(faults) {
+    showOutcome(byId('outcome'), faults === 0 ? '' : faults === 1 ? 'One answer needs a correction' :
+        `${faults} answers need a correction`);
+    faultsLine = byId('outcome').textContent;
+}
 
 function draw() {
     if (currentScreen() === 'running')
         return;
+    if (faultsLine !== '' && byId('outcome').textContent === faultsLine)
+        showFaultsLine(inputs.faults.length);
     const state = stateOf(inputs);
     for (const [name, step] of Object.entries(steps))
         step.draw(state.steps[name], inputs.survey?.locked ?? []);
@@ -244,8 +255,7 @@ async function bringsQuestion() {
 
 /** @param {Fault[]} faults */
 function showRefusal(faults) {
-    showOutcome(byId('outcome'), faults.length === 1 ? 'One answer needs a correction' :
-        `${faults.length} answers need a correction`);
+    showFaultsLine(faults.length);
     const step = addFaults(faults);
     step?.reveal();
     const first = partOf(step?.card ?? byId('answers'),
@@ -290,7 +300,7 @@ async function goOn(event) {
         return;
     showOutcome(byId('outcome'), '');
     // As node/api/settings/new_pool.c, which sees the name only after the last screen.
-    if (!/^[\w -]{1,32}$/.test(typedIn('pool').pool_name?.trim() ?? 'none')) {
+    if (!/^[a-z0-9-]{1,32}$/.test(poolNameOf(typedIn('pool').pool_name ?? 'none'))) {
         clearFaults(['pool']);
         showRefusal([{ card: 'pool', field: 'pool_name',
                        detail: 'Use 1 to 32 of these: a to z, digits, spaces and hyphens.' }]);

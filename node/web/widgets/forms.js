@@ -8,6 +8,14 @@ import { sentence } from '../figures/units.js';
 const REVOKE_MS = 60000;
 let fieldsMade = 0; // for unique ids, by which labels refer to fields
 
+// A double click acts once, even if the node has answered the first click before the second.
+addEventListener('click', (event) => {
+    if (event.detail > 1 && event.target instanceof Element && event.target.closest('.button, .action')) {
+        event.preventDefault();
+        event.stopPropagation();
+    }
+}, true);
+
 /** @param {Field} field */
 function firstValue({ value = '' }) {
     return String(typeof value === 'function' ? value() : value);

@@ -32,8 +32,11 @@ export function pathAt(path, places, list, parameter = 'from') {
     return from === undefined ? path : `${path}${path.includes('?') ? '&' : '?'}${parameter}=${from}`;
 }
 
-/** @param {URLSearchParams} places @param {string} list @param {(string | number | null)[]} trail */
-function hrefOf(places, list, trail) {
+/**
+ * The page address with another value for one name; the other places stay.
+ * @param {URLSearchParams} places @param {string} list @param {(string | number | null)[]} trail
+ */
+export function hrefOf(places, list, trail) {
     const [page] = location.hash.split('?', 1);
     const others = new URLSearchParams(places);
     others.delete(list);
@@ -76,7 +79,12 @@ export function fillPager({ name, nav, first, back, on, page }, places, next) {
     setLink(first, trail.length > 0, hrefOf(places, name, []));
     setLink(back, trail.length > 1, hrefOf(places, name, trail.slice(0, -1)));
     setLink(on, next !== null, hrefOf(places, name, [...trail, next]));
-    setText(page, trail.length > 0 ? `Page ${trail.length + 1}` : '');
+    // The list's own words for no rows would say that it has none at all.
+    const isPastEnd = trail.length > 0 && next === null &&
+        Boolean(nav.parentElement?.querySelector('table[hidden], .workers:empty'));
+    nav.classList.toggle('is-past-end', isPastEnd);
+    setText(page, isPastEnd ? 'The list ends before this page.' :
+        trail.length > 0 ? `Page ${trail.length + 1}` : '');
     nav.hidden = trail.length === 0 && next === null;
     // The link that was followed may be hidden now.
     if (hadFocus && /** @type {HTMLElement} */ (document.activeElement).hidden)

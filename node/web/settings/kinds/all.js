@@ -150,6 +150,12 @@ function oldPoolState(start, { has_pool: hasPool }) {
 
 const MINERS_USER = '{address}.{worker}';
 
+/** @param {string} urls - Of fall-back pools. */
+function hostsOf(urls) {
+    return urls.toLowerCase().split(/[\s,]+/).filter(Boolean)
+        .map((url) => url.replace(/^.*:\/\//, '').replace(/(:\d*)?([/#?].*)?$/, ''));
+}
+
 /** @type {CardKind} */
 const fallBack = {
     name: 'fall-back',
@@ -174,7 +180,10 @@ const fallBack = {
         // The node cannot tell whether a pool needs an account, so the user has no default.
         const isChosen = !['', 'pool'].includes(urls) &&
             (share !== '0' || sourceOf(config, 'upstream-user') !== 'default');
-        const asks = user === MINERS_USER && !isChosen &&
+        // The stored login belongs to the stored pools.
+        const hosts = hostsOf(typed.urls ?? urls);
+        const isOther = hosts.length > 0 && !hosts.some((host) => hostsOf(urls).includes(host));
+        const asks = (isOther || urls === '' || (user === MINERS_USER && !isChosen)) &&
             !settings.locked.some(({ key }) => key === 'upstream-user');
         const hasPassword = valueOf(config, 'upstream-password') !== '';
         const payee = { payee: 'user', ...(typed.payee === 'miner' ? {} : { user: '' }) };
@@ -187,7 +196,7 @@ const fallBack = {
                 (share === '0' ? '' : ` Otherwise they do so for ${share} % of their time.`),
             values: { urls: lines(urls), ...(asks ? payee : { user }), password: '', share,
                       ...(isFixed || allow !== '' ? { allow: lines(allow) } : {}),
-                      ...(hasPassword ? { no_password: '0' } : {}) },
+                      ...(hasPassword ? { no_password: isOther ? '1' : '0' } : {}) },
             options: { payee: [{ value: 'user', words: 'My account or address' },
                                { value: 'miner', words: 'Each miner’s own address' }] },
             hints: {
