@@ -292,7 +292,7 @@ static void note_values(struct payment_csv *file, enum coin coin)
     if (file->unpriced[coin] == 0 || !explains_prices(file))
         return;
     if (prices->count == 0) // one text, because the command's file equals the download
-        snprintf(advice, sizeof(advice), "to fill it, enter a price (--price %s=PRICE)",
+        snprintf(advice, sizeof(advice), "give one, in the command by --price %s=PRICE",
                  file->labels[coin]);
     payment_csv_add_note(file, "Payments of %s without a price have an empty value (%zu): %s.",
                          file->labels[coin], file->unpriced[coin], advice);

@@ -301,7 +301,7 @@ static struct error effect_of(const struct view *view, const struct alert *alert
     if (cause->coin == COIN_OWN || plan->coins[COIN_AUX].is_mined ||
         plan->supply[STRATUM_BOTH_COINS] != SUPPLY_OWN)
         return view_choice(view).effect;
-    error_set(&effect, "Miners earn no %s", chain_title(pool_coins_chain(view->pool, COIN_AUX)));
+    error_set(&effect, "Miners earn only one coin");
     return effect;
 }
 
