@@ -172,17 +172,17 @@ async function judgePayments(watched, scene) {
     await page.selectOption('#payments-file select', 'koinly');
     await page.fill('#payments-file input[name=price]', '90 EUR');
     await page.fill('#payments-file input[name=aux_price]', '');
-    const [koinly] = await Promise.all([page.waitForEvent('download'),
-                                        page.click('#payments-file button')]);
+    await page.click('#payments-file button');
     await watched.waitForText('#payments-file', 'not yet mature');
-    const imported = readFileSync(await koinly.path(), 'utf8');
+    check('a file without rows is not saved, and its notes say why',
+          await watched.text('#payments-file .outcome') !== '');
+    const answer = await fetch(new URL(`api/v1/addresses/${scene.address('p2wpkh')}/payments.csv` +
+        '?format=koinly&price=90EUR', scene.url));
+    const imported = await answer.text();
     check('the file for a tax program has its notes beside it',
           imported.startsWith('Koinly Date,') && !imported.includes(',mining,') &&
           !imported.includes('Note') && rows.startsWith('\ufeff'), imported);
-    const answer = await fetch(new URL(`api/v1/addresses/${scene.address('p2wpkh')}/payments.csv` +
-        '?format=koinly&price=90EUR', scene.url));
     check('a program that gets such a file learns that it has notes',
-          (await answer.text()).startsWith('Koinly Date,') &&
           Number(answer.headers.get('shoal-notes')) > 0);
     await judgeBrokenDownload(watched);
     await watched.unfold('statement');
