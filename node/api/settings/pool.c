@@ -12,6 +12,7 @@
 #include "node/config/typed.h"
 #include "node/io/pool/earlier.h"
 #include "node/io/pool/value.h"
+#include "node/io/start_check.h"
 #include "node/mining/swarm/swarm.h"
 #include "sharechain/pool/built_in.h"
 #include "sharechain/pool/anchor.h"
@@ -365,6 +366,15 @@ static bool keep_left(struct settings_change *change, const struct pool *pool)
     return is_kept;
 }
 
+// The node would not start in a pool whose coins cannot pay the addresses of its fee.
+static bool test_fee(struct settings_change *change)
+{
+    struct payee fee;
+    struct error error;
+    return start_check_read_fee(&change->fresh, &change->pool, &fee, &error) ||
+           settings_refuse(change, 409, nullptr, "%s", error.text);
+}
+
 // Tests the pool at the first start. To keep the setup short, contacts the seeds only if they are
 // new and the node has no other way to join.
 static bool test_first(struct settings_change *change)
@@ -374,7 +384,7 @@ static bool test_first(struct settings_change *change)
     if (leaves_store(change, &change->pool) &&
         !pool_earlier_check_change(fresh, &change->stored, &change->pool, &error))
         return settings_fail(change, nullptr, error.text);
-    if (!test_keys(change) || !settings_daemon_test(change))
+    if (!test_fee(change) || !test_keys(change) || !settings_daemon_test(change))
         return false;
     if (fresh->is_first_node && config_borrows(fresh) && fresh->daemon.urls.count == 0)
         return settings_fail(
@@ -402,7 +412,7 @@ static bool test(struct settings_change *change)
         return settings_has_changes(change) ? settings_seeds_test(change, !may_search)
                                             : settings_refuse(change, 409, pool_member(change),
                                                               "The node is in this pool already.");
-    if (!test_keys(change) || !settings_daemon_test(change))
+    if (!test_fee(change) || !test_keys(change) || !settings_daemon_test(change))
         return false;
     memcpy(daemon, change->result, sizeof(daemon));
     snprintf(change->result, sizeof(change->result), "The pool is %s. %.220s%s", pool->name, daemon,

@@ -187,6 +187,27 @@ WORLD_TEST(node_names_the_setting_that_keeps_it_from_charging)
     }
 }
 
+WORLD_TEST(settings_refuse_a_pool_in_which_the_fee_would_stop_the_start)
+{
+    struct scene scene = scene_prepare_merged(world), other = scene;
+    struct pool_error error;
+    scene_use_setup(&scene);
+    scene = begin(scene, 2);
+    other.pool.aux_chain = nullptr;
+    other.aux_daemon = nullptr;
+    assert_true(pool_finish(&other.pool, &error));
+    struct shoal *first = scene_add_stranger(&other);
+    shoal_start(first);
+    scene_await_work(first);
+    struct json_value invitation = shoal_ask(
+        first, "{\"command\":\"invitation\",\"address\":\"%s\"}", host_ip(shoal_host(first)));
+    struct answer answer =
+        client_post(client_with_role(scene.node, "admin"), "settings/pool",
+                    world_text(world, "{'pool':'%s'}", text_at(invitation, "invitation")));
+    assert_int_equal(answer.status, 409);
+    assert_contains(answer.text, "stratum-fee-aux-address");
+}
+
 WORLD_TEST(payouts_at_another_node_confirm_the_fee)
 {
     hosting_assert_fee(world, 30, 16 * HOUR);
