@@ -55,6 +55,11 @@ WORLD_TEST(test_coins_have_no_price_and_stay_out_of_the_real_pool)
     assert_int_equal(count_at(client_read(admin, "addresses/%s/statement", address), "workers"), 0);
     assert_null(strstr(shoal_run(net.node, "payouts --csv --all"), "bchtest:"));
     assert_contains(shoal_run(net.node, "payouts --csv --chain chipnet"), ",bchtest:");
+    struct json_value own = client_read(admin, "own-payments");
+    assert_int_equal(count_at(own, "coins.0.sums"), 0);
+    assert_string_equal(text_at(own, "payments.0.chain"), "chipnet");
+    assert_false(truth_at(own, "coins.1.has_price"));
+    assert_int_equal(integer_at(own, "coins.1.total"), 1);
 
     // The summary at 8:00 covers the time of both pools.
     struct rig *rig =

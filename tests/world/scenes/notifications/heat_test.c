@@ -737,3 +737,16 @@ WORLD_TEST_V1(only_the_owner_sees_the_problem, ONLY_V1)
         CODE));
     assert_int_equal(inbox_count(of_address, CODE), 0);
 }
+
+WORLD_TEST_V1(daily_summary_tells_heat_to_the_owner_and_not_to_visitors, ONLY_V1)
+{
+    struct shed shed = begin(world, LIMIT);
+    add(&shed, "garage", 90);
+    pass(&shed, 8 * 60 + 1);
+    const char *title = text_at(find_alert(&shed), "title");
+    struct json_value sent = inbox_messages(shed.hook, "\"event\":\"summary\"");
+    assert_contains(text_at(sent, "0.body.text"), title);
+    const char *shown = client_get(client_new(shed.scene.node, "visitor"), "notified").text;
+    assert_contains(shown, "\"summary\"");
+    assert_null(strstr(shown, title));
+}
