@@ -16,7 +16,8 @@ await script('hosting', () => withBrowser(async (browser) => {
     await fillConnect(watched, { address, host: 'reef.example' });
     await watched.checkText('a visitor gets the port for customers', '#connect .settings',
                             (text) => text.includes(String(port)));
-    await watched.checkText('the form shows the fee', '#connect .after', (text) => /fee of 2\s%/.test(text));
+    await watched.checkText('the form shows the fee', '#connect .after',
+                            (text) => /fee of 2\s%/.test(text));
     await fillConnect(watched, { whose: 'own' });
     await watched.checkText('the operator gets the own port', '#connect .settings',
                             (text) => text.includes(String(scene.node.port)));
@@ -24,9 +25,11 @@ await script('hosting', () => withBrowser(async (browser) => {
     const rig = await scene.connect('rig', 'p2wpkh', { port, tls: { rejectUnauthorized: false } });
     await rig.grain();
     const { miners: [miner] } = await scene.node.ask('miners');
-    checkEqual('a customer with TLS is a guest that pays', [miner.is_guest, miner.fee_percent].join(), 'true,2');
+    checkEqual('a customer with TLS is a guest that pays',
+               [miner.is_guest, miner.fee_percent].join(), 'true,2');
     await watched.page.goto(`${scene.url}#/miner/${address}`);
-    await watched.checkText('its page shows the fee', 'main', (text) => /fee (of )?2\s%/.test(text));
+    await watched.checkText('its page shows the fee', 'main',
+                            (text) => /fee (of )?2\s%/.test(text));
     watched.judgeQuiet('hosting');
     await watched.close();
 }));
