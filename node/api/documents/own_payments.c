@@ -172,7 +172,7 @@ struct paid_address {
 };
 
 static struct paid_address make_payee(const struct sink *sink, enum coin coin,
-                                   const struct script *script, size_t total)
+                                      const struct script *script, size_t total)
 {
     return (struct paid_address){
         {coin, script}, document_chain_params(sink->context, coin)->name, total};
