@@ -316,10 +316,15 @@ UNIT_TEST(mistyped_address_of_a_farm_bans_no_miner)
     size_t listed = 0;
     for (size_t i = 0; i < 300; i++)
         assert_refused(&scene, "%L.rig", i % 2 == 0 ? "doge=%Dx" : "doge=%Dy", "too long");
-    assert_non_null(strstr(log_in(&scene, "%L.rig", "doge=%D"), "\"result\":true"));
-    assert_int_equal(rig_totals(scene.rig).bans, 0);
     stratum_each_refused(scene.rig->stratum, count_device, &listed);
     assert_int_equal(listed, 2); // two miners with the same payout address
+    assert_non_null(strstr(log_in(&scene, "%L.rig", "doge=%D"), "\"result\":true"));
+    assert_int_equal(rig_totals(scene.rig).bans, 0);
+    // One has been corrected, and the other returns to the list at its next attempt.
+    assert_refused(&scene, "%L.rig", "doge=%Dy", "too long");
+    listed = 0;
+    stratum_each_refused(scene.rig->stratum, count_device, &listed);
+    assert_int_equal(listed, 1);
     rig_free(scene.rig);
 }
 
