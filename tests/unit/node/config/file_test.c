@@ -225,6 +225,13 @@ UNIT_TEST(file_in_the_data_directory_is_read_unless_another_is_named, set_up, te
     setenv("HOME", folder.path, 1);
     assert_true(READ(fixture, REQUIRED));
     assert_string_equal(fixture->config.node_name, "file");
+    setenv("SHOAL_NODE_NAME", "", 1);
+    bool is_read = READ(fixture, REQUIRED);
+    unsetenv("SHOAL_NODE_NAME");
+    assert_true(is_read);
+    assert_int_equal(fixture->config.warnings.count, 1); // the empty variable overrides the file
+    write_file(fixture, "data = ~/.shoal/\n");
+    assert_true(READ(fixture, REQUIRED));
     write_file(fixture, "data = /nowhere\n");
     assert_false(READ(fixture, REQUIRED));
     assert_says(fixture, "data: ");
