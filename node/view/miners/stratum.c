@@ -43,7 +43,8 @@ void view_stratum(const struct view *view, struct view_stratum *stratum)
     (void)host_port_parse_partly(view->config->stratum_address, stratum->host, &stratum->port,
                                  &wrong);
     size_t chosen = view_miners_listener(view);
-    if (stratum->port == 0 && chosen < miners->listeners_count)
+    if (stratum->port == 0 && chosen < view->config->stratum_listen.count &&
+        chosen < miners->listeners_count)
         stratum->port = net_listener_port(miners->listeners[chosen]);
     if (stratum->port == 0)
         stratum->port = stratum->ports[0];

@@ -212,3 +212,15 @@ WORLD_TEST(payouts_at_another_node_confirm_the_fee)
 {
     hosting_assert_fee(world, 30, 16 * HOUR);
 }
+
+// The owner's miners would pay the fee there, and count as guests.
+WORLD_TEST(port_for_customers_is_never_named_as_the_port_for_miners)
+{
+    struct scene scene = scene_prepare(world);
+    shoal_configure(scene.node, "stratum-listen = \"\"\nstratum-listen-customers = 0.0.0.0:%d",
+                    CUSTOMER_PORT);
+    shoal_start(scene.node);
+    struct json_value stratum = value_at(shoal_ask(scene.node, "status"), "stratum");
+    assert_int_equal(integer_at(stratum, "customer_port"), CUSTOMER_PORT);
+    assert_true(json_is_null(json_get(stratum, "port")));
+}
