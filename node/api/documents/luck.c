@@ -98,11 +98,9 @@ static void add_found(const struct document_sources *sources, struct luck_span *
         bool is_here = block_is_found_here(block) && ledger_has_pool_share(block);
         // The header of a block can be older than the first link, which has credited its work.
         int64_t time = block->link_height >= first && block->time < known ? known : block->time;
-        // As in the standings, a block counts even if it has never reached the chain.
-        bool is_lost = ledger_has_pool_share(block) &&
-                       (block_is_lost(block) || block->state == BLOCK_ORPHANED);
+        bool is_lost = block_is_lost(block) || block->state == BLOCK_ORPHANED;
         for (size_t j = 0; j < spans_count; j++) {
-            bool is_found = (ledger_is_pool_block(block) || is_lost) && time >= spans[j].since;
+            bool is_found = ledger_is_pool_block(block) && time >= spans[j].since;
             spans[j].found += is_found;
             spans[j].lost += is_found && is_lost;
             spans[j].easy += is_found && chain_bits_are_easy(sources->pool->chain, block->bits);

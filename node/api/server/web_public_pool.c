@@ -122,7 +122,7 @@ static void answer_pool(void *context, const struct api_call *call, struct http_
     struct link_view tip = sharechain_tip(sources->sharechain);
     const struct mint *mint = view_work(sources->view).mint;
     struct json_writer writer = begin(call, reply);
-    json_write_estimate(&writer, "totalHashRate", view_pool_hashrate(sources->view, &tip));
+    json_write_estimate(&writer, "totalHashRate", view_forecast_hashrate(sources->view, COIN_OWN));
     json_write_i64(&writer, "blockHeight", mint != nullptr ? mint->height - 1 : tip.tip_height);
     json_write_u64(&writer, "totalMiners", view_stratum_totals(sources->view).sessions_authorized);
     write_blocks(&writer, sources);

@@ -117,8 +117,7 @@ WORLD_TEST(spoiled_block_is_a_fault_at_every_node_and_is_reported_once)
     assert_loss(trio.other, COIN_OWN, "rejected");
     assert_loss(trio.borrower, COIN_OWN, "undelivered");
     struct json_value luck = value_at(shoal_ask(trio.other.node, "luck"), "spans.2");
-    assert_int_equal(integer_at(luck, "lost"), 1);
-    assert_int_equal(integer_at(luck, "found"), 1);
+    assert_int_equal(integer_at(luck, "found"), 0); // it has never been in the chain
     assert_false(truth_at(shoal_ask(trio.borrower.node, "blocks"), "blocks.0.is_unconfirmed"));
     assert_contains(shoal_run(trio.borrower.node, "blocks"), "lost: undelivered");
     assert_string_equal(text_at(problems_of(trio.borrower), "0.level"), "error");
@@ -279,6 +278,8 @@ WORLD_TEST(headers_retract_the_news_of_a_replaced_block_without_a_problem)
     assert_int_equal(notified(trio.borrower, "lost_payment"), 1);
     assert_loss(trio.borrower, COIN_OWN, "race");
     assert_loss(trio.other, COIN_OWN, "race");
+    struct json_value luck = value_at(shoal_ask(trio.other.node, "luck"), "spans.2");
+    assert_int_equal(integer_at(luck, "lost"), 1);
     assert_calm(trio.borrower);
     assert_calm(trio.other);
 }
