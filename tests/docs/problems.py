@@ -4,7 +4,7 @@ import re
 
 from manual import ROOT
 
-ROW = re.compile(r'PROBLEM_ROW\((\w+),\s+"([^"]+)"(.*?)\);', re.DOTALL)
+ROW = re.compile(r'PROBLEM_ROW\(\s*(\w+),\s+"([^"]+)"(.*?)\);', re.DOTALL)
 
 
 def rows() -> list[tuple[str, str, str]]:
