@@ -170,13 +170,15 @@ struct view_outlook view_outlook(const struct view *view, const struct script *p
     if (mint != nullptr) {
         double part = outlook.part;
         bool has_jobs = view->mining->work.plan.jobs != WORK_JOBS_NONE;
-        if (!mint->is_solo && has_jobs)
+        outlook.can_find = here != DOING_IDLE && here != DOING_FALL_BACK && has_jobs;
+        if (mint->is_alone && !outlook.can_find)
+            part = 0;
+        else if (!mint->is_solo && has_jobs)
             read_output(mint, payout, &outlook);
         else if (mint->is_solo && !mint->is_alone)
             part =
                 doing == DOING_POOL || doing == DOING_ELSEWHERE ? finding_chance(view, &miner) : 0;
         outlook.expected_sats = (uint64_t)(part * (double)mint->coinbase_value);
-        outlook.can_find = here != DOING_IDLE && here != DOING_FALL_BACK && has_jobs;
         outlook.own_sats =
             mint->is_solo || here == DOING_SOLO ? mint->coinbase_value : outlook.drawn_sats;
     }

@@ -103,6 +103,9 @@ static void check_block(struct club *club, enum member finder, const char *state
         bool has_payment = json_is_present(value_at(pages[each], "earnings.payment"));
         if (promised >= 0)
             assert_int_equal(promised, paid);
+        if (strstr(states, "alone") != nullptr &&
+            !json_is_present(value_at(pages[each], "own_block_sats")))
+            assert_string_equal(text_at(pages[each], "expected_sats"), "0");
         // A miner of the pool gets a forecast for a later window beside the exact amount.
         bool has_forecast = json_text_equals(json_get(pages[each], "state"), "pool") ||
                             (each == FRIEND && is_shared);
