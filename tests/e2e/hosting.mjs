@@ -32,4 +32,14 @@ await script('hosting', () => withBrowser(async (browser) => {
                             (text) => /fee (of )?2\s%/.test(text));
     watched.judgeQuiet('hosting');
     await watched.close();
+
+    await (await scene.connect('own', 'p2tr')).grain();
+    const visitor = await WatchedPage.open(browser, scene.url);
+    await visitor.checkReached('a new visitor is not taken for the operator', () =>
+        visitor.page.evaluate(async (base) => {
+            const { onlyAddress } = await import(new URL('widgets/parts.js', base));
+            const addresses = await (await fetch('api/v1/addresses?miners=own')).json();
+            return addresses.total === 1 && onlyAddress({ addresses }) === null;
+        }, scene.url));
+    await visitor.close();
 }));

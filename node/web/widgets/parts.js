@@ -440,9 +440,12 @@ export function takeAddressFor(chain) {
     nextAddress = null;
 }
 
-/** @param {Known} documents @returns {string | null} The owner's address, if there is only one. */
+/**
+ * On a node with guests, the reader may be one of them.
+ * @param {Known} documents @returns {string | null} The address of all miners, if there is one.
+ */
 export function onlyAddress({ addresses }) {
-    return addresses?.total === 1 ? addresses.addresses[0].address : null;
+    return addresses?.total === 1 && !addresses.guests_count ? addresses.addresses[0].address : null;
 }
 
 /** @param {Known} documents @returns {string | null} The remembered address, or the only one. */
