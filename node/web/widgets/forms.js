@@ -9,7 +9,7 @@ const REVOKE_MS = 60000;
 let fieldsMade = 0; // for unique ids, by which labels refer to fields
 
 // A double click acts once, even if the node has answered the first click before the second.
-addEventListener('click', (event) => {
+document.addEventListener('click', (event) => {
     if (event.detail > 1 && event.target instanceof Element && event.target.closest('.button, .action')) {
         event.preventDefault();
         event.stopPropagation();
