@@ -131,7 +131,9 @@ async function judgeViewer(scene, watched) {
         ...[...document.querySelectorAll('[name="label"]')].map((each) => each.value)].join(''));
     check('the page has results and rows of the account', await left() !== '');
     await judgeSignOut(watched);
-    checkEqual('none of them stays for the next one, not even hidden', await left(), '');
+    // The form can appear just before the answer to the sign-out replaces the page.
+    await watched.checkReached('none of them stays for the next one, not even hidden',
+                               async () => await left() === '');
 }
 
 async function judgeOperator(watched) {
