@@ -183,9 +183,10 @@ struct stratum_commitment {
     // A job's own target is never harder than grain_target >> surge_shift. Above 0, the owner wants
     // fewer shares than there are grains.
     uint8_t surge_shift;
-    bool is_solo;      // grain and link target are then 0, out of reach
-    bool is_fee;       // the job credits the request's fee_payee, which is the payee of its shares
-    bool is_fast;      // of a fast block, whose time may lead the clock only by minutes
+    bool is_solo; // grain and link target are then 0, out of reach
+    // These two share a byte, because each job has a commitment, and another would cost eight.
+    bool is_fee : 1;   // the job credits the request's fee_payee, which is the payee of its shares
+    bool is_fast : 1;  // of a fast block, whose time may lead the clock only by minutes
     uint32_t time_max; // latest header time (share_info.time + 7200)
     uint64_t tag;      // any value of the owner's, for example to find the share_info again
 };
