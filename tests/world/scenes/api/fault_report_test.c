@@ -59,6 +59,7 @@ static const char *const planted[] = {
     "seed = zqseed.example:18401/" HEX("5eed5eed"),
     "rendezvous-node = zqrendezvous.example:18402",
     "secret = " HEX("5ec2e711"),
+    "replaced-secrets = zqreplaced",
     "setup-code = zqsetupcode12345",
     "daemon = http://zqlogin:5550123@daemon:8332\ndaemon = http://zqfull.lan:18403/zqwallet",
     "daemon-user = zquser",
@@ -95,6 +96,9 @@ static const char *const planted_later[] = {
     "pool = /zqhome/zqpoolfile",
     "notify-program = /zqhome/zqprogram",
     "stratum-listen-proxied = 127.0.0.1:18406",
+    "stratum-listen-customers = 127.0.0.1:18400",
+    "stratum-fee-address = zqfee",
+    "stratum-fee-aux-address = zqauxfee",
     "http-tls-cert = /zqhome/zqcert",
     "http-tls-key = /zqhome/zqkey",
 };
