@@ -178,6 +178,8 @@ async function fillBlocks(scene) {
               size > template.sizelimit - 2000 && coinbase.outputs.length === 61 &&
               transactions.length - 1 < template.transactions.length,
               `${coinbase.outputs.length} outputs, ${transactions.length} transactions`);
+        // A large child of a transaction that is left over would be dropped with its parent.
+        await scene.daemon.generate(1);
     }
 }
 
