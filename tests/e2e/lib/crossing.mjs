@@ -1,7 +1,6 @@
 // A pool on the regtest of Bitcoin Cash, near the change to one-minute blocks.
-import { WAIT_S, waitFor } from './checks.mjs';
 import { setClock } from './clock.mjs';
-import { Cluster } from './cluster.mjs';
+import { Cluster, waitForAgreement } from './cluster.mjs';
 import { steadyPool } from './rig.mjs';
 
 export const MEDIAN_BLOCKS = 6; // dated after the activation, until the median time has reached it
@@ -16,13 +15,8 @@ export class Crossing extends Cluster {
         return new this(`${daemon.name}-node`, daemon, pool);
     }
 
-    /** Waits until these nodes have the same best link, and jobs on the daemon's tip. */
     async agree(nodes = this.nodes) {
-        await waitFor('the nodes to agree', WAIT_S, async () => {
-            const prev = await this.daemon.rpc.call('getbestblockhash');
-            const all = await Promise.all(nodes.map((node) => node.ask('status')));
-            return all.every(({ tip, job }) => tip.id === all[0].tip.id && job?.prev === prev);
-        });
+        await waitForAgreement(this.daemon, nodes);
     }
 
     async stop() {
