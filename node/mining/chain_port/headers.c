@@ -82,9 +82,10 @@ static bool claims_real_work(const struct chain_port *port, const struct offered
            !is_as_hard(of_one(port->pool->chain->bits_limit), ABOVE_MINIMUM_BITS, claimed);
 }
 
-// The real chain has easy headers too. A stranger who holds the best header and empties the budgets
-// could otherwise stop a node without a daemon at the first of them. The later header is hashed
-// here, because it is checked only after the easy ones are stored.
+// True if the offered header is an easy one, and a header with real work follows it. Such headers
+// are accepted even if the budgets are empty. Otherwise a stranger could empty the budgets, and so
+// stop a node without a daemon at the first easy header of the real chain. The later header is
+// hashed here, because its usual check comes only after the easy ones are stored.
 static bool is_easy_below_real_work(const struct chain_port *port,
                                     const struct offered_header *offered)
 {
