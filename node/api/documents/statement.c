@@ -5,8 +5,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include "node/base/memory.h"
 #include "node/api/documents/parts.h"
+#include "node/api/documents/records.h"
 #include "node/books/credited_days.h"
 #include "node/books/payments/coverage.h"
 #include "node/books/payments/payment_walk.h"
@@ -34,6 +36,8 @@ struct statement {
     struct statement_row *rows;
     size_t count, capacity;
     struct coverage coverage;
+    bool is_sum_paid;    // the sum is that of the address's payments in the period
+    bool lacks_payments; // the records of these payments have a gap
 
     enum statement_stage stage;
     size_t effort;            // rows that this attempt has handled
@@ -41,7 +45,7 @@ struct statement {
     struct work_list list;    // workers of the day that was read last
     bool is_within_day;       // `list` has only the first workers of that day so far
     double counted;           // shares that the method counts, summed over all rows
-    struct payment_walk walk; // over the payments that make up a sum that was not given
+    struct payment_walk walk; // over the payments that make up the sum
     uint64_t paid_sats;
     struct buffer text; // the rows written so far
     size_t written;
@@ -76,7 +80,8 @@ static bool read_method(struct document_call *call, struct statement *statement)
         return fail_missing(call, "last", "the number N of shares of difficulty 1 that count");
     if (statement->method == STATEMENT_FIXED && !document_value(call, "price")->is_given)
         return fail_missing(call, "price", "the price of a million shares of difficulty 1");
-    if (document_value(call, "sum")->is_given &&
+    statement->is_sum_paid = strcasecmp(document_value(call, "sum")->text, "paid") == 0;
+    if (document_value(call, "sum")->is_given && !statement->is_sum_paid &&
         !read_units(call, "sum", statement->decimals, &statement->sum))
         return false;
     statement->price_shares = MILLION;
@@ -225,12 +230,6 @@ static bool read_work(const struct books *books, struct document_call *call,
     return is_read;
 }
 
-// A fixed price needs no sum.
-static bool divides_payments(const struct document_call *call, const struct statement *statement)
-{
-    return statement->method != STATEMENT_FIXED && !document_value(call, "sum")->is_given;
-}
-
 static void begin_payments(struct statement *statement)
 {
     statement->walk = (struct payment_walk){.coin = COIN_OWN,
@@ -240,14 +239,19 @@ static void begin_payments(struct statement *statement)
     payment_walk_resume_script(&statement->walk, &statement->script, nullptr);
 }
 
+static void note_gap(void *statement, const struct document_gap *)
+{
+    ((struct statement *)statement)->lacks_payments = true;
+}
+
 // Sets the sum to what the address was paid in the period, rounded down. True once that is known.
-static bool sum_payments(struct store *store, struct document_call *call,
+static bool sum_payments(const struct document_sources *sources, struct document_call *call,
                          struct statement *statement)
 {
     while (!statement->walk.is_done && statement->effort < ROWS_AT_ONCE) {
         struct payment_walk walk = statement->walk;
         struct payment_page page;
-        bool is_late = payment_walk_read(store, &walk, &page) == FOUND_LATER;
+        bool is_late = payment_walk_read(sources->store, &walk, &page) == FOUND_LATER;
         for (size_t i = 0; !is_late && i < page.payments.count; i++)
             statement->paid_sats += page.payments.items[i].amount_sats;
         payment_page_clear(&page);
@@ -259,6 +263,9 @@ static bool sum_payments(struct store *store, struct document_call *call,
     statement->sum = (int64_t)statement->paid_sats;
     for (int i = statement->decimals; i < DECIMALS_MAX; i++)
         statement->sum /= 10;
+    const struct document_period period = {.first_day = statement->first_day,
+                                           .end_day = statement->last_day + 1};
+    document_each_gap(sources, COIN_OWN, &period, note_gap, statement);
     return statement->walk.is_done;
 }
 
@@ -306,7 +313,7 @@ static bool run_stage(const struct document_sources *sources, struct document_ca
     case READING:
         return may_read(sources, call, statement) && read_work(sources->books, call, statement);
     case SUMMING:
-        return !divides_payments(call, statement) || sum_payments(sources->store, call, statement);
+        return !statement->is_sum_paid || sum_payments(sources, call, statement);
     case GROUPING:
         work_list_clear(&statement->list);
         statement->effort += statement->count;
@@ -373,7 +380,12 @@ static const struct column portion_columns[] = {
 };
 static const struct schema portion_schema = SCHEMA(portion_row, portion_columns);
 
-#define SCOPE_SIZE 400
+#define SCOPE_SIZE 500
+
+static bool is_incomplete(const struct statement *statement)
+{
+    return statement->coverage.lacks_work || statement->lacks_payments;
+}
 
 static void write_scope(const struct document_sources *sources, const struct document_call *call,
                         const struct statement *statement, char out[SCOPE_SIZE])
@@ -381,10 +393,12 @@ static void write_scope(const struct document_sources *sources, const struct doc
     static const char warning[] =
         " The share-chain credits more work to the address in this period, so it has also mined at "
         "other nodes, or records are missing here. Add that work before you divide a sum.";
+    static const char gap[] =
+        " The records of payments have a gap in this period, so the sum may be too low.";
     char node[DOCUMENT_THIS_NODE_SIZE];
     document_this_node(sources, call, node);
-    snprintf(out, SCOPE_SIZE, "This statement covers only %s.%s", node,
-             statement->coverage.lacks_work ? warning : "");
+    snprintf(out, SCOPE_SIZE, "This statement covers only %s.%s%s", node,
+             statement->coverage.lacks_work ? warning : "", statement->lacks_payments ? gap : "");
 }
 
 struct statement_page {
@@ -393,6 +407,7 @@ struct statement_page {
     char since[CALENDAR_TEXT_SIZE], until[CALENDAR_TEXT_SIZE];
     const char *method, *explanation;
     char sum[AMOUNT_SIZE], remainder[AMOUNT_SIZE];
+    bool is_incomplete;
 };
 
 // False after the last row of this attempt.
@@ -439,9 +454,9 @@ static const struct column statement_columns[] = {
     COLUMN("rest", statement_page, remainder, TEXT,
            "What no worker gets; the amounts and the rest add up to the sum exactly."),
     COLUMN_NODE(statement_page, node),
-    COLUMN(
-        "is_incomplete", statement_page, statement.coverage.lacks_work, BOOL,
-        "True if the share-chain shows that the address has also mined elsewhere in the period."),
+    COLUMN("is_incomplete", statement_page, is_incomplete, BOOL,
+           "True if the share-chain shows that the address has also mined elsewhere in the period, "
+           "or if the sum is \"paid\" and the records of payments have a gap in it."),
     COLUMN("scope", statement_page, scope, TEXT,
            "What the statement covers, with a warning if it is incomplete."),
     LIST("workers", put_portions, portion_schema, "Workers or groups by name."),
@@ -456,7 +471,8 @@ static void put_statement(const struct document_sources *sources, struct documen
     if (statement == nullptr || !document_stepped(call, write_portions(statement)))
         return;
     struct statement_page page = {.statement = *statement,
-                                  .method = document_value(call, "method")->text};
+                                  .method = document_value(call, "method")->text,
+                                  .is_incomplete = is_incomplete(statement)};
     calendar_write_day(statement->first_day, CALENDAR_DAY, page.since);
     calendar_write_day(statement->last_day, CALENDAR_DAY, page.until);
     page.explanation = statement_explain(statement->method);
@@ -473,8 +489,8 @@ static const struct api_parameter statement_csv_parameters[] = {
     {PARAMETER_UNTIL},
     {"method", API_WORD, .words = STATEMENT_METHODS, .meaning = "How the sum is divided."},
     {"sum", API_NAME, .min = 1, .max = 23,
-     .meaning = "Sum to divide, such as 1234.50, in any currency. Default, except for the method "
-                "fixed: the address's recorded payments of the period in the pool's own coin."},
+     .meaning = "Sum to divide, such as 1234.50, in any currency. The word \"paid\" stands for "
+                "the address's recorded payments of the period in the pool's own coin."},
     {"decimals", API_NUMBER, .max = 8, .number = 8,
      .meaning = "Decimals of the amounts: 8 for coins."},
     {"price", API_NAME, .min = 1, .max = 23,
@@ -517,7 +533,7 @@ static void document_statement_csv(const struct document_sources *sources,
     csv_begin(&csv, &portion_schema, out);
     write_bytes(out, statement->text.data, statement->text.size);
     out->failed |= statement->text.failed;
-    if (statement->coverage.lacks_work) {
+    if (is_incomplete(statement)) {
         char scope[SCOPE_SIZE];
         write_scope(sources, call, statement, scope);
         csv_add_note(&csv, scope);

@@ -1,4 +1,5 @@
 // `shoal statement`: the work of each worker of an address, and its part of a sum.
+#include <strings.h>
 #include "node/api/documents/table.h"
 #include "node/cli/command/line.h"
 #include "node/cli/command/period.h"
@@ -26,6 +27,9 @@ static struct json *get_statement(const struct command_line *line, struct node_c
         if (value != nullptr)
             json_write_text(request, options[i], value);
     }
+    const char *method = command_line_value(line, "method");
+    if (!command_line_has(line, "sum") && (method == nullptr || strcasecmp(method, "fixed") != 0))
+        json_write_text(request, "sum", "paid");
     return node_client_answer(client, error);
 }
 

@@ -68,6 +68,26 @@ WORLD_TEST(pruned_daemon_is_rarely_asked_and_its_replacement_closes_the_gap)
     world_until(world, is_complete(away, 1), MINUTE);
 }
 
+static bool is_statement_incomplete(struct shoal *node, const char *sum)
+{
+    // This address has mined nowhere, so missing work cannot be the cause.
+    struct json_value statement =
+        shoal_ask(node, "{\"command\":\"statement\",\"address\":\"%s\",\"sum\":\"%s\"}",
+                  owner_address(shoal_world(node), "devchain", "zed"), sum);
+    return truth_at(statement, "is_incomplete");
+}
+
+WORLD_TEST(statement_of_the_paid_sum_is_incomplete_during_a_gap)
+{
+    struct scene scene = scene_begin(world);
+    struct shoal *away = miss_a_block(&scene);
+    coin_daemon_prune(scene.daemon, coin_daemon_height(scene.daemon));
+    start_with_gap(away);
+    assert_true(is_statement_incomplete(away, "paid"));
+    assert_false(is_statement_incomplete(away, "1"));
+    assert_false(is_statement_incomplete(scene.node, "paid"));
+}
+
 WORLD_TEST(gap_closes_when_unusable_answers_pass)
 {
     struct scene scene = scene_begin(world);

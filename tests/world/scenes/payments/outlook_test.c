@@ -246,4 +246,8 @@ WORLD_TEST_V1(statement_without_a_sum_divides_the_payments_of_its_period, ONE_PR
     assert_true(statement_sum(&scene, "--sum 7") == 7);
     assert_true(statement_sum(&scene, "--method fixed --price 1") == 0);
     assert_true(statement_sum(&scene, "--from 2020-01-01 --to 2020-01-31") == 0);
+    // Programs that ask the API without a sum keep their amounts of zero.
+    struct json_value statement = shoal_ask(
+        scene.node, "{\"command\":\"statement\",\"address\":\"%s\"}", rig_address(scene.rig));
+    assert_string_equal(text_at(statement, "sum"), "0.00000000");
 }
