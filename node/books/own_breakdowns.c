@@ -11,6 +11,7 @@
 
 #define ROUND_MS      10000
 #define REPEAT_MS     (INT64_C(6) * 3600 * 1000)
+#define MARGIN_S      86400 // far more than the times of blocks and links can be wrong
 #define LISTED_MAX    65536 // more blocks than a share-chain has
 #define NEWEST_MAX    12    // whole breakdowns in memory, of BREAKDOWN_SAVED_MAX lines at most
 #define PAIRS_AT_ONCE 64    // reads
@@ -101,11 +102,27 @@ static void add_miner(void *list, const struct miner_view *miner)
         add_script(list, &miner->payout);
 }
 
+// The ledger keeps all finds, but blocks from long before the oldest link have no share any more.
+// Only a mature block has a time that can be trusted.
+static size_t first_with_share(const struct own_breakdowns *book, struct ledger_list blocks)
+{
+    struct link_view root;
+    size_t first = blocks.count;
+    if (!sharechain_link_at(book->chain, book->root_height, &root))
+        return 0;
+    for (; first > 0; first--) {
+        const struct ledger_block *block = blocks.items[first - 1];
+        if (block->state == BLOCK_MATURE && (int64_t)block->time + MARGIN_S < root.time)
+            break;
+    }
+    return first;
+}
+
 // An auxiliary block of another node waits for the daemon, because any share can claim one.
 static void list_due(struct own_breakdowns *book, struct ledger_list blocks)
 {
     struct breakdown_round *round = &book->round;
-    for (size_t i = 0; i < blocks.count; i++) {
+    for (size_t i = first_with_share(book, blocks); i < blocks.count; i++) {
         const struct ledger_block *block = blocks.items[i];
         if (!(ledger_is_pool_block(block) || block_is_found_here(block)) ||
             hash_set_has(&book->listed, &block->id) ||

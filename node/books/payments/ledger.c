@@ -3,6 +3,7 @@
 // ledger_pay_out.c saves its payments, and ledger_trim.c removes it.
 #include "node/books/payments/ledger.h"
 #include <stdlib.h>
+#include "node/base/collections/sorted.h"
 #include "node/base/memory.h"
 #include "node/books/payments/earlier_gaps.h"
 #include "node/books/payments/forgotten.h"
@@ -160,21 +161,28 @@ struct ledger_list ledger_found(const struct ledger *ledger, enum coin coin)
     return (struct ledger_list){found->items, found->count};
 }
 
-struct ledger_finds ledger_count_found(const struct ledger *ledger, enum coin coin, enum finds of)
+static struct ledger_list skip(struct ledger_list list, size_t count)
 {
-    const struct block_array *found = &ledger->books[coin].found;
-    struct ledger_finds finds = {};
-    for (size_t i = 0; i < found->count; i++) {
-        const struct ledger_block *block = found->items[i];
-        if (of != FINDS_ALL && block->is_solo != (of == FINDS_SOLO))
-            continue;
-        finds.all++;
-        finds.rejected += block_is_rejected(block);
-        finds.lost +=
-            !block_is_rejected(block) &&
-            (block_is_lost(block) || block_is_refused(block) || block->state == BLOCK_ORPHANED);
-    }
-    return finds;
+    return count == 0 ? list : (struct ledger_list){list.items + count, list.count - count};
+}
+
+struct ledger_list ledger_blocks_above(const struct ledger *ledger, enum coin coin, int64_t height)
+{
+    const struct ledger_list all = ledger_blocks(ledger, coin);
+    return skip(all, height == INT64_MAX ? all.count
+                                         : coin_book_index(&ledger->books[coin], height + 1));
+}
+
+static bool is_found_by(const void *block, const void *number)
+{
+    return (*(struct ledger_block *const *)block)->find.number <= *(const uint64_t *)number;
+}
+
+struct ledger_list ledger_found_after(const struct ledger *ledger, enum coin coin, uint64_t number)
+{
+    const struct ledger_list all = ledger_found(ledger, coin);
+    return skip(all, sorted_index(&number, all.items, all.count, sizeof(struct ledger_block *),
+                                  is_found_by));
 }
 
 // A find that was carried over from an earlier pool counts only if this pool has its share, too.

@@ -249,6 +249,11 @@ struct ledger_list {
 struct ledger_list ledger_blocks(const struct ledger *ledger, enum coin coin);
 // The blocks found here, by number.
 struct ledger_list ledger_found(const struct ledger *ledger, enum coin coin);
+// Finds are never removed, so whatever runs regularly reads only the ends of these two lists.
+struct ledger_list ledger_blocks_above(const struct ledger *ledger, enum coin coin, int64_t height);
+struct ledger_list ledger_found_after(const struct ledger *ledger, enum coin coin, uint64_t number);
+// No rejected block was found after this Unix time, and no fault has become known after it.
+int64_t ledger_last_fault_s(const struct ledger *ledger, enum coin coin);
 enum finds { FINDS_POOL, FINDS_SOLO, FINDS_ALL };
 // The number of blocks of that kind found here.
 struct ledger_finds {

@@ -95,6 +95,7 @@ void ledger_restore_find(struct ledger *ledger, const struct ledger_block *read)
 {
     struct ledger_block *block = get_block(ledger, read->coin, &read->id, read->height);
     add_find(&ledger->books[read->coin], block, read, read->find.number);
+    coin_book_note_fault(&ledger->books[read->coin], block);
     if (read->coin != COIN_AUX)
         block->share = read->id;
     // Release 7ad9790 saved no payments. A find that is mature only by this record is set back to
@@ -115,6 +116,7 @@ void ledger_restore_loss(struct ledger *ledger, const struct ledger_block *read)
     struct ledger_block *block = get_block(ledger, read->coin, &read->id, read->height);
     block->loss = read->loss;
     block->pow = read->pow;
+    coin_book_note_fault(&ledger->books[read->coin], block);
     if (block->upkeep.is_stored || block_is_found_here(block))
         return;
     block->time = read->time;

@@ -20,6 +20,7 @@ void coin_book_recheck(struct coin_book *book, struct ledger_block *block)
 void ledger_save_fate(struct ledger *ledger, struct ledger_block *block)
 {
     coin_book_recheck(&ledger->books[block->coin], block);
+    coin_book_note_fault(&ledger->books[block->coin], block);
     ledger_store_state(ledger, block);
     store_flush(ledger->store);
 }

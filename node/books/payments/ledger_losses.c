@@ -444,6 +444,20 @@ static enum block_loss judge_foreign(const struct loss_pass *pass, const struct 
     return has_work && has_sign(block, SIGN_OVERDUE) ? LOSS_UNDELIVERED : LOSS_UNKNOWN;
 }
 
+void coin_book_note_fault(struct coin_book *book, const struct ledger_block *block)
+{
+    int64_t *last_s = &book->losses.last_fault_s;
+    if (block_is_rejected(block) && block->find.found_at > *last_s)
+        *last_s = block->find.found_at;
+    if (block_is_lost_by_fault(block) && block->loss.fault_at > *last_s)
+        *last_s = block->loss.fault_at;
+}
+
+int64_t ledger_last_fault_s(const struct ledger *ledger, enum coin coin)
+{
+    return ledger->books[coin].losses.last_fault_s;
+}
+
 static void set_verdict(const struct loss_pass *pass, struct ledger_block *block,
                         enum block_loss verdict)
 {
@@ -460,6 +474,7 @@ static void set_verdict(const struct loss_pass *pass, struct ledger_block *block
     char hash[65];
     hash_to_display(&block->id, hash);
     block->loss.fault_at = is_news ? now_s : found_s;
+    coin_book_note_fault(pass->book, block);
     log_event(pass->ledger->env->log, is_news ? LOG_WARN : LOG_DEBUG, "blocks", "block lost",
               LOG_I64("height", block->height), LOG_TEXT("hash", hash),
               LOG_TEXT("loss", block_loss_text(verdict)));
@@ -549,6 +564,34 @@ static bool follow_witness(const struct loss_pass *pass, const struct ledger_sig
     return tip_trail_add(&tracker->trail, &tip) || is_new;
 }
 
+static void add_find(struct ledger_finds *finds, const struct ledger_block *block)
+{
+    finds->all++;
+    finds->rejected += block_is_rejected(block);
+    finds->lost += !block_is_rejected(block) && (block_is_lost(block) || block_is_refused(block) ||
+                                                 block->state == BLOCK_ORPHANED);
+}
+
+static void count_finds(const struct coin_book *book, struct ledger_finds finds[FINDS_ALL + 1])
+{
+    finds[FINDS_POOL] = finds[FINDS_SOLO] = finds[FINDS_ALL] = (struct ledger_finds){};
+    for (size_t i = 0; i < book->found.count; i++) {
+        const struct ledger_block *block = book->found.items[i];
+        add_find(&finds[block->is_solo ? FINDS_SOLO : FINDS_POOL], block);
+        add_find(&finds[FINDS_ALL], block);
+    }
+}
+
+struct ledger_finds ledger_count_found(const struct ledger *ledger, enum coin coin, enum finds of)
+{
+    const struct coin_book *book = &ledger->books[coin];
+    struct ledger_finds finds[FINDS_ALL + 1];
+    if (!book->losses.has_news && book->losses.finds[FINDS_ALL].all == book->found.count)
+        return book->losses.finds[of];
+    count_finds(book, finds);
+    return finds[of];
+}
+
 struct mono_time ledger_find_losses(struct ledger *ledger, enum coin coin,
                                     const struct ledger_sight *sight, struct now now)
 {
@@ -571,6 +614,7 @@ struct mono_time ledger_find_losses(struct ledger *ledger, enum coin coin,
     read_reports(&pass);
     for (size_t i = 0; i < book->blocks.count; i++)
         examine(&pass, book->blocks.items[i]);
+    count_finds(book, tracker->finds);
     return tracker->pass_at;
 }
 

@@ -74,6 +74,9 @@ struct loss_tracker {
         char reason[LOSS_REASON_SIZE];
     } reports[REPORTS_MAX];
     struct ring reports_ring;
+    int64_t last_fault_s; // see ledger_last_fault_s
+    // The counts of the last pass, by enum finds. They are valid while there is no news.
+    struct ledger_finds finds[FINDS_ALL + 1];
 };
 
 // The state of ledger_disputes.c, as of its last pass.
@@ -220,6 +223,10 @@ bool ledger_is_outworked(const struct ledger *ledger, const struct ledger_block 
 // As ledger_is_outworked, if the daemon is on those headers and the block's state does not say so.
 bool ledger_is_left_by_daemon(const struct ledger *ledger, const struct ledger_block *block);
 bool ledger_has_cause_to_dispute(const struct ledger *ledger, const struct ledger_block *block);
+
+// ledger_losses.c
+// Call when a block may have become a fault: after a new fate or verdict, and after loading one.
+void coin_book_note_fault(struct coin_book *book, const struct ledger_block *block);
 
 // ledger_store.c
 // Set in the numbers of auxiliary blocks in keys, so that both lists fit into one table.

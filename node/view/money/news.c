@@ -212,10 +212,10 @@ static bool visit_payments(struct news_walk *walk, const struct ledger_block *bl
 // stopped.
 static int64_t walk_payments(struct news_walk *walk, int64_t above, int64_t deep)
 {
-    struct ledger_list blocks = ledger_blocks(walk->view->books->ledger, walk->coin);
+    struct ledger_list blocks = ledger_blocks_above(walk->view->books->ledger, walk->coin, above);
     for (size_t i = 0; i < blocks.count && blocks.items[i]->height <= deep; i++) {
         const struct ledger_block *block = blocks.items[i];
-        if (block->height > above && is_wanted(walk, block))
+        if (is_wanted(walk, block))
             visit_payments(walk, block);
         if (walk->count >= PAYMENTS_AT_ONCE && !walk->reader->needs_all)
             deep = block->height;
@@ -225,10 +225,10 @@ static int64_t walk_payments(struct news_walk *walk, int64_t above, int64_t deep
 
 static bool has_all_pairs(struct news_walk *walk, int64_t above, int64_t deep)
 {
-    struct ledger_list blocks = ledger_blocks(walk->view->books->ledger, walk->coin);
+    struct ledger_list blocks = ledger_blocks_above(walk->view->books->ledger, walk->coin, above);
     bool has_pairs = true;
     for (size_t i = 0; i < blocks.count && blocks.items[i]->height <= deep; i++) {
-        if (blocks.items[i]->height > above && is_wanted(walk, blocks.items[i]))
+        if (is_wanted(walk, blocks.items[i]))
             has_pairs &= list_pairs(walk, blocks.items[i]);
     }
     return has_pairs;
@@ -391,16 +391,20 @@ static void visit_find(const struct view *view, const struct ledger_block *block
     visit(context, &news);
 }
 
+static uint64_t last_find(const struct view *view, enum coin coin)
+{
+    struct ledger_list found = ledger_found(view->books->ledger, coin);
+    return found.count == 0 ? 0 : found.items[found.count - 1]->find.number;
+}
+
 uint64_t view_each_new_block(const struct view *view, enum coin coin, uint64_t after,
                              view_news_visit *visit, void *context)
 {
-    struct ledger_list found = ledger_found(view->books->ledger, coin);
     if (after == UINT64_MAX)
-        return found.count == 0 ? 0 : found.items[found.count - 1]->find.number;
+        return last_find(view, coin);
+    struct ledger_list found = ledger_found_after(view->books->ledger, coin, after);
     for (size_t i = 0; i < found.count; i++) {
         const struct ledger_block *block = found.items[i];
-        if (block->find.number <= after)
-            continue;
         if (is_undecided(view, block))
             break;
         // An imported store can have finds of any age that this node has never seen.
@@ -415,15 +419,16 @@ uint64_t view_each_new_block(const struct view *view, enum coin coin, uint64_t a
 uint64_t view_each_find(const struct view *view, enum coin coin, uint64_t after,
                         view_news_visit *visit, void *context)
 {
-    struct ledger_list found = ledger_found(view->books->ledger, coin);
+    struct ledger_list found =
+        ledger_found_after(view->books->ledger, coin, after == UINT64_MAX ? 0 : after);
     for (size_t i = 0; i < found.count; i++) {
         const struct ledger_block *block = found.items[i];
         bool is_open = block->state != BLOCK_ORPHANED && block->state != BLOCK_MATURE &&
                        !block_is_refused(block) && !block_is_lost(block);
-        if (after == UINT64_MAX ? is_open : block->find.number > after)
+        if (after != UINT64_MAX || is_open)
             visit_find(view, block, visit, context);
     }
-    return found.count == 0 ? 0 : found.items[found.count - 1]->find.number;
+    return last_find(view, coin);
 }
 
 bool view_block_outcome(const struct view *view, enum coin coin, const struct hash256 *id,

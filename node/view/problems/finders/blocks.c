@@ -22,8 +22,17 @@ static bool is_alarming(const struct ledger_block *block, int64_t now_s)
            (!block->find.is_kept || age_s >= OTHER_DAEMONS_S);
 }
 
+// The finders run every second, and the ledger keeps each block that this node has ever found.
+static bool has_recent_fault(const struct problem_search *search)
+{
+    return ledger_last_fault_s(search->view->books->ledger, search->coin) >
+           wall_seconds(view_now(search->view).wall) - SHOWN_S;
+}
+
 static enum finding find_rejected(struct problem_search *search)
 {
+    if (!has_recent_fault(search))
+        return FINDING_ABSENT;
     enum coin coin = search->coin;
     struct ledger_list found = ledger_found(search->view->books->ledger, coin);
     int64_t now_s = wall_seconds(view_now(search->view).wall);
@@ -111,6 +120,8 @@ static void word_loss(struct problem_search *search, const struct ledger_block *
 // stranger's block nor a block that is merely doubted may make the node's checks fail.
 static enum finding find_lost(struct problem_search *search)
 {
+    if (!has_recent_fault(search))
+        return FINDING_ABSENT;
     struct ledger_list blocks = ledger_blocks(search->view->books->ledger, search->coin);
     int64_t now_s = wall_seconds(view_now(search->view).wall);
     const struct ledger_block *newest = nullptr;
