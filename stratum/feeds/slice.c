@@ -33,12 +33,21 @@ struct slice slice_solo_at(unsigned percent, uint64_t seed, struct mono_time now
     return slice_at(percent, 2 * SLICE_MS, seed, now);
 }
 
-// The channels of a connection change together, because those of a group have the same jobs.
-struct slice slice_split_of(const struct channel *channel)
+// The channels of a group have the same jobs, so they need the same seed. A customer's seed is its
+// payout address: the fee's slices lie within all others, and a reconnect must not move them.
+static uint64_t seed_of(const struct channel *channel)
 {
     const struct session *session = channel->session;
-    return slice_at(channel->split_percent, SPLIT_PERIOD_MS, session->id,
-                    session->engine->now.mono);
+    const struct script *payout = &channel->payee.payout;
+    return session->peer.is_customer
+               ? job_keyed_hash(&session->engine->secret, payout->bytes, payout->size)
+               : session->id;
+}
+
+struct slice slice_split_of(const struct channel *channel)
+{
+    return slice_at(channel->split_percent, SPLIT_PERIOD_MS, seed_of(channel),
+                    channel->session->engine->now.mono);
 }
 
 // Divides the time that `outer` leaves for the pool. On the same clock as `outer`, the slices could
@@ -56,20 +65,16 @@ struct slice slice_solo_of(const struct channel *channel)
 {
     const struct stratum *stratum = channel->session->engine;
     unsigned percent = channel->feed == stratum->own ? channel->solo_percent : 0;
-    return slice_within(slice_split_of(channel), percent, channel->session->id, stratum->now.mono);
+    return slice_within(slice_split_of(channel), percent, seed_of(channel), stratum->now.mono);
 }
 
-// The seed is the payout address, so a miner that reconnects continues its slice, and the channels
-// of a group change together.
 struct slice slice_fee_of(const struct channel *channel)
 {
     const struct stratum *stratum = channel->session->engine;
-    const struct script *payout = &channel->payee.payout;
     const struct slice none = {.until = MONO_NEVER};
     unsigned percent = channel_fee_percent(channel);
     if (percent == 0 || channel->feed != stratum->own)
         return none;
     struct slice solo = slice_solo_of(channel);
-    uint64_t seed = job_keyed_hash(&stratum->secret, payout->bytes, payout->size);
-    return solo.is_apart ? none : slice_within(solo, percent, seed, stratum->now.mono);
+    return solo.is_apart ? none : slice_within(solo, percent, seed_of(channel), stratum->now.mono);
 }

@@ -127,6 +127,26 @@ UNIT_TEST(miner_has_its_solo_part_of_an_hour_however_jobs_change)
     }
 }
 
+UNIT_TEST(customer_continues_its_slices_after_a_reconnect)
+{
+    struct rig *rig = rig_calm();
+    unsigned solo = 0, fee = 0;
+    rig->is_guest = rig->is_customer = true;
+    stratum_set_fee(rig->stratum, &(struct stratum_fee){.percent = 50});
+    log_in(rig, rig_connect(rig, "192.0.2.1"), RIG_ADDRESS, "solo=50");
+    for (unsigned i = 0; i < 24; i++) { // two rounds of slices
+        rig_run_ms(rig, 20000);
+        bool is_solo = rig->asked_solo, is_fee = rig->asked_fee;
+        log_in(rig, rig_connect(rig, "192.0.2.1"), RIG_ADDRESS, "solo=50");
+        assert_true(rig->asked_solo == is_solo && rig->asked_fee == is_fee);
+        solo += is_solo;
+        fee += is_fee;
+    }
+    assert_int_equal(solo, 12);
+    assert_int_equal(fee, 6);
+    rig_free(rig);
+}
+
 // Also the job of the other slice, which a device may still work on.
 UNIT_TEST(shares_of_both_slices_count)
 {
