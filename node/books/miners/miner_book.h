@@ -203,6 +203,10 @@ struct miner_parts {
 // one that miner_book_tick computed a few seconds ago.
 struct miner_parts miner_book_parts(const struct miner_book *book, const struct script *payout,
                                     enum rate_span span, struct now now);
+// The hashes that customers have done for this address on a day of UTC, as the operator's fee.
+// Infinite while the store has not finished the read.
+double miner_book_fee_hashes(const struct miner_book *book, const struct script *payout,
+                             int64_t day);
 bool miner_book_find_worker(const struct miner_book *book, const struct script *payout,
                             const char *name, struct now now, struct worker_view *view);
 

@@ -8,6 +8,7 @@
 // A worker is silent after this multiple of its average time between shares.
 #define SILENT_SHARES 10
 #define FEE_WORKER    "(fee)" // the row of the fee in a statement
+#define BEFORE_FEE    "(fee(" // sorts just before it
 
 void tally_count(struct tally *tally, size_t verdict, uint64_t shares)
 {
@@ -246,6 +247,20 @@ static void add_fee(struct miner_book *book, const struct stratum_checked_share 
         count_group(book, group, now);
     }
     work_days_add_at(book->days, nullptr, &fee, now);
+}
+
+double miner_book_fee_hashes(const struct miner_book *book, const struct script *payout,
+                             int64_t day)
+{
+    struct work_list list = {};
+    const struct work_part part = {.after = BEFORE_FEE, .count_max = 1};
+    double work = 0;
+    if (work_days_read_part(book->days, payout, day, part, &list) == FOUND_LATER)
+        work = HUGE_VAL;
+    else if (list.count > 0 && strcmp(list.items[0].name, FEE_WORKER) == 0)
+        work = list.items[0].shares;
+    work_list_clear(&list);
+    return work * book->options.hashes_per_difficulty;
 }
 
 // True for the first one.

@@ -319,6 +319,7 @@ bool miners_listen(struct node_miners *miners, struct error *error)
     if (!start_check_read_fee(config, miners->core->pool, &fee.payee, error))
         return false;
     stratum_set_fee(miners->stratum, &fee);
+    miners->fee_payout = fee.payee.payout;
     return listen_on(miners, &config->stratum_listen, &own, error) &&
            listen_on(miners, &config->stratum_listen_proxied, &proxied, error) &&
            listen_on(miners, &config->stratum_listen_customers, &customers, error);

@@ -45,6 +45,7 @@ struct node_miners {
     // State
     struct devices *devices; // nullptr unless configured
     struct heat heat;
+    struct script fee_payout; // the address of the fee in force; empty without a fee
     struct net_listener *listeners[3 * CONFIG_LIST_MAX];
     size_t listeners_count;
     struct home_address home;

@@ -64,6 +64,12 @@ void jobs_share_info(const struct node_workbase *base, const struct payee *payee
     }
 }
 
+bool jobs_may_take_fee(const struct mint *mint, bool has_aux_address)
+{
+    bool earns_aux = has_aux_address && mint->aux_work.height > 0;
+    return !mint->is_alone && !mint->is_solo && !(earns_aux && mint->is_aux_solo);
+}
+
 bool jobs_commitment(struct node_work *work, const struct stratum_job_request *request,
                      struct stratum_commitment *commitment, struct buffer *own_prefix)
 {
@@ -75,9 +81,8 @@ bool jobs_commitment(struct node_work *work, const struct stratum_job_request *r
         merged_log_refusal(work->merged);
         return false;
     }
-    // No fee is taken from a job whose block pays only its finder.
-    commitment->is_fee =
-        request->fee_payee != nullptr && !request->is_solo && !mint->is_alone && !mint->is_solo;
+    commitment->is_fee = request->fee_payee != nullptr && !request->is_solo &&
+                         jobs_may_take_fee(mint, request->payee->aux.size > 0);
     const struct payee *payee = commitment->is_fee ? request->fee_payee : request->payee;
     const struct payee paid = jobs_payee(base, payee);
     // A daemon with other rules may have fast blocks before the pool.

@@ -6,6 +6,7 @@
 #include "node/view/money/fee.h"
 #include "node/view/state.h"
 
+#define DAY_S          86400
 #define CREDIT_DELAY_S 600   // the longest usual time from a share to the link that credits it
 #define ERROR_CHANCE   0.001 // of calling a miner stopped
 // The credited shares count as more than expected if the excess is above EXCESS_DEVIATIONS standard
@@ -56,6 +57,29 @@ static bool exceeds(const struct standings_pace *pace, double hashes)
     return (double)pace->shares > expected + EXCESS_DEVIATIONS * sqrt(expected) + EXCESS_SHARES;
 }
 
+// The fee's address also gets work from the miners of other addresses. The node has that work only
+// by days, so the credit of the same whole days is compared with it.
+static bool has_other_work(const struct view *view, const struct miner_view *miner,
+                           const struct standings_pace *pace, double pool_part)
+{
+    int64_t today = wall_seconds(view_now(view).wall) / DAY_S;
+    int64_t first = ((int64_t)pace->since - CREDIT_DELAY_S) / DAY_S;
+    first = first > today - STANDINGS_DAYS ? first : today - STANDINGS_DAYS + 1;
+    struct standings_pace days = {.shares = 0};
+    double fee = 0;
+    for (int64_t day = first; day <= today && view_is_fee_address(view, miner); day++) {
+        const struct standings_day credit =
+            standings_day(view->books->standings, &miner->payout, day);
+        days.work += credit.work;
+        days.shares += credit.shares;
+        fee += miner_book_fee_hashes(view->books->miner_book, &miner->payout, day);
+    }
+    if (fee > 0)
+        return exceeds(&days, fee + pool_part * hashes_here(view, &miner->payout, first * DAY_S));
+    return pace->last_at > wall_seconds(miner->figures.share_at) + CREDIT_DELAY_S ||
+           exceeds(pace, pool_part * hashes_here(view, &miner->payout, pace->since));
+}
+
 // A node that is alone gets no shares of other nodes, so it cannot tell who still mines there.
 static bool sees_other_nodes(const struct view *view)
 {
@@ -70,10 +94,7 @@ struct view_credited view_credited(const struct view *view, const struct miner_v
                                          standings_pace(view->books->standings, &miner->payout)};
     const struct standings_pace *pace = &credited.pace;
     credited.is_mining = is_mining(pace, wall_seconds(view_now(view).wall));
-    // The shares of the fee's address are found here, but by the workers of other addresses.
-    credited.is_elsewhere =
-        credited.is_mining && !view_is_fee_address(view, miner) && sees_other_nodes(view) &&
-        (pace->last_at > wall_seconds(miner->figures.share_at) + CREDIT_DELAY_S ||
-         exceeds(pace, pool_part * hashes_here(view, &miner->payout, pace->since)));
+    credited.is_elsewhere = credited.is_mining && sees_other_nodes(view) &&
+                            has_other_work(view, miner, pace, pool_part);
     return credited;
 }

@@ -11,5 +11,7 @@ bool view_is_fee_address(const struct view *view, const struct miner_view *miner
 // The hashrate that connected customers give to this address; 0 unless it is the fee's address.
 double view_fee_hashrate(const struct view *view, const struct miner_view *miner,
                          enum rate_span span);
+// True if this is the fee's address, and a customer's present jobs may credit it.
+bool view_gets_fee_jobs(const struct view *view, const struct miner_view *miner);
 
 #endif

@@ -37,9 +37,7 @@ static bool is_known(const struct view *view, const struct script *payout)
 static enum view_doing doing_here(const struct view *view, const struct miner_view *miner)
 {
     const struct mint *mint = view->mining->work.mint;
-    bool has_fee_jobs = mint != nullptr && !mint->is_alone && !mint->is_solo &&
-                        view->mining->work.plan.jobs != WORK_JOBS_NONE;
-    if (has_fee_jobs && view_fee_hashrate(view, miner, RATE_1H) > 0)
+    if (view_gets_fee_jobs(view, miner))
         return DOING_POOL;
     if (!has_workers(view, miner))
         return DOING_IDLE;
@@ -64,7 +62,8 @@ struct view_occupation view_occupation(const struct view *view, const struct min
         doing = doing == DOING_IDLE ? DOING_ELSEWHERE : DOING_POOL;
     else if (doing == DOING_IDLE && !is_known(view, &miner->payout))
         doing = DOING_ABSENT;
-    // Before shared payouts start, the share-chain does not tell whom a block will pay.
+    // Until shared payouts start, a block pays only its finder. Shares from other nodes then give
+    // no basis for a forecast.
     bool is_shared = mint == nullptr || !mint->is_solo;
     return (struct view_occupation){doing, credited,
                                     doing == DOING_POOL || doing == DOING_ALONE ||

@@ -75,6 +75,7 @@ target_compile_options(base_memory_test PRIVATE -O1) # for the sizes of objects
 target_sources(daemon_fixture PRIVATE ${support}/fake_daemon.c ${support}/simulated_time.c)
 target_sources(loans_borrower_test PRIVATE ${support}/simulated_time.c)
 target_link_options(loans_borrower_test PRIVATE -Wl,--wrap=swarm_leave_lender)
+target_link_options(miners_test PRIVATE -Wl,--wrap=gnutls_handshake,--wrap=tls_stream_begin)
 target_sources(net_proxy_test PRIVATE ${support}/simulated_time.c)
 target_link_options(net_port_map_test PRIVATE -Wl,--wrap=upnpDiscover)
 target_link_options(net_resolve_test PRIVATE -Wl,--wrap=uv_loop_init)

@@ -3,6 +3,7 @@
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/command.h"
 #include "tests/world/client.h"
+#include "tests/world/scenes/loans/loans.h"
 #include "tests/world/scenes/stratum/hosting.h"
 
 #define SAMPLES 48 // with a fee of 50 %, these cover whole rounds of slices
@@ -118,6 +119,130 @@ WORLD_TEST_V1(fee_spares_work_for_a_fall_back_pool, "the difficulty is that of t
     }
     assert_int_equal(foreign_pool_counts(pool).accepted, 3);
     assert_true(work_of(&scene, fee_address(&scene)) == 0);
+}
+
+// Only Litecoin has credit at first, so a Dogecoin block pays only its finder.
+WORLD_TEST(fee_spares_dogecoin_work_until_its_payouts_are_shared)
+{
+    struct scene scene = scene_prepare_merged(world);
+    hosting_configure(&scene, scene.node, "olga", 50);
+    shoal_start(scene.node);
+    scene_await_work(scene.node);
+    scene.rig =
+        rig_new(scene.node, &(struct rig_options){.name = "ana", .has_no_aux_address = true});
+    assert_true(rig_connect(scene.rig));
+    scene_wake_pool(&scene);
+    scene_share_payouts(&scene);
+    struct client *client = client_new(scene.node, "visitor");
+    struct rig *ben = hosting_connect(scene.node, "ben", nullptr);
+    assert_true(truth_at(shoal_ask(scene.node, "status"), "job.aux.is_solo"));
+    assert_true(measure_fee(&scene, ben) == 0);
+    assert_string_equal(text_at(client_read(client, "addresses/%s", fee_address(&scene)), "state"),
+                        "absent");
+
+    struct rig *cem = rig_new(
+        scene.node,
+        &(struct rig_options){.name = "cem", .port = CUSTOMER_PORT, .has_no_aux_address = true});
+    assert_true(rig_connect(cem));
+    assert_float_equal(measure_fee(&scene, cem), 0.5, 0.05);
+    assert_string_equal(text_at(client_read(client, "addresses/%s", fee_address(&scene)), "state"),
+                        "pool");
+
+    for (int i = 0; i < 8; i++) {
+        rig_submit(ben, SHARE_LINK);
+        coin_daemon_mine(scene.daemon, 1);
+        world_advance(world, 30 * SECOND);
+    }
+    assert_float_equal(measure_fee(&scene, ben), 0.5, 0.05);
+}
+
+WORLD_TEST(fee_is_taken_on_borrowed_templates)
+{
+    struct scene scene = scene_prepare_merged(world);
+    shoal_configure(scene.node, "lend-templates = 1");
+    scene = begin(scene, 0);
+    struct scene borrowing = scene;
+    borrowing.node = loans_add_borrower(&scene, "borrower", scene.node);
+    hosting_configure(&scene, borrowing.node, "olga", 50);
+    loans_start(&scene, borrowing.node, "bea");
+    struct rig *ben = hosting_connect(borrowing.node, "ben", nullptr);
+    assert_float_equal(measure_fee(&borrowing, ben), 0.5, 0.05);
+    // Of two blocks that are a slice apart, one is found on a job of the fee.
+    for (int i = 0; i < 2; i++) {
+        int64_t next = world_elapsed(world) + MINUTE;
+        assert_true(loans_find_block(&scene, ben));
+        world_advance(world, next - world_elapsed(world));
+    }
+    assert_true(number_at(shoal_ask(scene.node, "{\"command\":\"address\",\"address\":\"%s\"}",
+                                    fee_address(&scene)),
+                          "credited.shares") == 1);
+    loans_assert_harmless(scene.node);
+    loans_assert_harmless(borrowing.node);
+}
+
+WORLD_TEST(customer_has_no_part_in_the_split_of_the_owner)
+{
+    struct foreign_pool *pool = foreign_pool_new(world, "old");
+    struct scene scene = begin(scene_prepare(world), 50);
+    shoal_configure(scene.node, "upstream-url = %s\nupstream-share = 50", foreign_pool_url(pool));
+    shoal_run(scene.node, "reload");
+    assert_int_equal(integer_at(shoal_ask(scene.node, "status"), "upstream.split_percent"), 50);
+    struct rig *ben = hosting_connect(scene.node, "ben", nullptr);
+    for (int i = 0; i < 2; i++) // longer than a round of the split
+        assert_float_equal(measure_fee(&scene, ben), 0.5, 0.05);
+    assert_int_equal(foreign_pool_counts(pool).accepted, 0);
+}
+
+WORLD_TEST(fee_and_its_records_outlast_a_full_disk_and_a_kill)
+{
+    struct scene scene = begin(scene_prepare(world), 50);
+    struct rig *ben = hosting_connect(scene.node, "ben", nullptr);
+    shoal_fill_disk(scene.node, true);
+    assert_float_equal(measure_fee(&scene, ben), 0.5, 0.05);
+    shoal_fill_disk(scene.node, false);
+    world_advance(world, 3 * MINUTE);
+    double fee = work_of(&scene, fee_address(&scene)), own = work_of(&scene, rig_address(ben));
+
+    shoal_kill(scene.node);
+    shoal_start(scene.node);
+    scene_await_work(scene.node);
+    assert_true(work_of(&scene, fee_address(&scene)) == fee);
+    assert_true(work_of(&scene, rig_address(ben)) == own);
+    assert_true(rig_connect(ben));
+    assert_float_equal(measure_fee(&scene, ben), 0.5, 0.05);
+}
+
+static bool is_fee_address_elsewhere(const struct scene *scene)
+{
+    struct json_value page =
+        shoal_ask(scene->node, "{\"command\":\"address\",\"address\":\"%s\"}", fee_address(scene));
+    assert_true(integer_at(page, "credited.shares") > 0);
+    return truth_at(page, "credited.is_elsewhere");
+}
+
+static void find_links(struct rig *rig, struct world *world, int count)
+{
+    for (int i = 0; i < count; i++) {
+        rig_submit(rig, SHARE_LINK);
+        world_advance(world, 40 * SECOND);
+    }
+}
+
+WORLD_TEST(fee_address_mines_elsewhere_only_if_the_fee_does_not_explain_its_credit)
+{
+    struct scene scene = begin(scene_prepare(world), 50);
+    struct shoal *other = scene_add_node(&scene, "other");
+    shoal_seed(other, scene.node);
+    shoal_start(other);
+    scene_await_work(other);
+    struct rig *ben = hosting_connect(scene.node, "ben", nullptr);
+    for (int i = 0; i < 24; i++) {
+        rig_mine(ben, 256);
+        world_advance(world, 40 * SECOND);
+    }
+    assert_false(is_fee_address_elsewhere(&scene));
+    find_links(rig_start(other, "olga"), world, 50);
+    assert_true(is_fee_address_elsewhere(&scene));
 }
 
 WORLD_TEST(fee_is_income_of_the_owner_and_its_payer_stays_a_guest)

@@ -33,6 +33,39 @@ UNIT_TEST(guests_get_half_of_the_addresses_and_give_way, set_up, tear_down)
     assert_false(miner_book_is_full(fixture->book, fixture->now));
 }
 
+UNIT_TEST(fee_work_is_no_work_for_a_fall_back_pool_after_a_crash, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    const struct script guest = maker_script(10);
+    const struct payee owner = {.payout = maker_script(1)};
+    const struct stratum_share share = {.payee = &owner,
+                                        .commitment = &(struct stratum_commitment){.is_fee = true}};
+    const struct stratum_checked_share checked = {.channel = {1},
+                                                  .worker = "rig",
+                                                  .payout = &guest,
+                                                  .share = &share,
+                                                  .verdict = STRATUM_ACCEPTED,
+                                                  .difficulty = 2,
+                                                  .is_guest = true,
+                                                  .is_own = true};
+    fixture->is_guest = true;
+    connect_as(fixture, 1, 10, "rig");
+    for (int i = 0; i < 5; i++) {
+        pass_s(fixture, 61);
+        miner_book_checked(fixture->book, &checked, fixture->now);
+        miner_book_tick(fixture->book, fixture->now);
+    }
+    struct miner_book *crashed = fixture->book;
+    open_book(fixture);
+    const struct miner_view miner = get_miner(fixture, 10);
+    const int64_t day = BEGIN_S / 86400;
+    assert_near(miner.figures.work_accepted, 5 * 2 * HASHES);
+    assert_near(miner.foreign_hashrate_1d, 0);
+    assert_near(miner_book_fee_hashes(fixture->book, &owner.payout, day), 5 * 2 * HASHES);
+    assert_near(miner_book_fee_hashes(fixture->book, &guest, day), 0);
+    miner_book_free(crashed, fixture->now);
+}
+
 UNIT_TEST(guests_with_the_address_of_the_owner_displace_none_of_its_workers, set_up, tear_down)
 {
     struct fixture *fixture = *state;

@@ -1,4 +1,7 @@
 // Sockets of miners: whom the engine takes them for.
+#include <gnutls/gnutls.h>
+#include <semaphore.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -346,4 +349,76 @@ UNIT_TEST(certificate_for_miners_is_made_once, set_up, tear_down)
     miners_tls_free(tls);
     assert_int_equal(read_file(path, found), 100);
     unlink(path);
+}
+
+#define TLS_THREADS 2 // of one server
+// Begins like the first record of a client, but has no valid hello.
+#define BAD_HELLO "\x16\x03\x01\xff\xff\x01 is no hello"
+
+// The next `count` handshakes occupy their threads until the test lets them go.
+static struct {
+    atomic_int count;
+    sem_t has_begun, may_end;
+    struct net_loop *loop;
+} held;
+
+typeof(gnutls_handshake) __real_gnutls_handshake, __wrap_gnutls_handshake;
+int __wrap_gnutls_handshake(gnutls_session_t session)
+{
+    if (held.count > 0) {
+        held.count--;
+        sem_post(&held.has_begun);
+        sem_wait(&held.may_end);
+    }
+    return __real_gnutls_handshake(session);
+}
+
+typeof(tls_stream_begin) __real_tls_stream_begin, __wrap_tls_stream_begin;
+bool __wrap_tls_stream_begin(struct tls_server *server, struct tls_identity *identity,
+                             struct net_connection *connection, const uint8_t *data, size_t size)
+{
+    bool will_hold = held.count > 0;
+    assert_true(__real_tls_stream_begin(server, identity, connection, data, size));
+    if (will_hold) {
+        sem_wait(&held.has_begun);
+        net_loop_stop(held.loop);
+    }
+    return true;
+}
+
+UNIT_TEST(tls_handshakes_of_customers_never_delay_those_of_the_owner, set_up, tear_down)
+{
+    static const struct net_connection_events events = {
+        .connected = on_connected, .received = on_received, .closed = on_closed};
+    struct test *test = *state;
+    struct idle_node *node = &test->node.node;
+    struct node_miners *miners = &node->mining.miners;
+    struct config *config = &test->node.config;
+    struct error error;
+    char *port = config->stratum_listen_customers.items[config->stratum_listen_customers.count++];
+    snprintf(port, CONFIG_TEXT_SIZE, "unix:%s/c", test->folder.path);
+    snprintf(config->data, sizeof(config->data), "%s", test->folder.path);
+    miners_close_listeners(miners);
+    assert_true(miners_listen(miners, &error));
+    miners->tls = miners_tls_new(node->loop, node->core.log, config);
+    sem_init(&held.has_begun, 0, 0);
+    sem_init(&held.may_end, 0, 0);
+    held.loop = node->loop;
+    held.count = TLS_THREADS;
+    test->words = BAD_HELLO;
+    for (size_t i = 0; i < TLS_THREADS; i++) {
+        assert_non_null(
+            net_connect(node->loop, &(struct net_connect_options){.host = port}, &events, test));
+        net_loop_run(node->loop);
+    }
+    assert_false(test->is_closed);
+
+    say(test, BAD_HELLO);
+    assert_true(test->heard.size > 0);
+    assert_int_equal(test->heard.data[0], 0x15); // the alert that ends its handshake
+
+    for (size_t i = 0; i < TLS_THREADS; i++) {
+        sem_post(&held.may_end);
+        net_loop_run(node->loop);
+    }
 }
