@@ -4,11 +4,11 @@
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/books/miners/miner_book_parts.h"
+#include "node/books/miners/worker_group.h"
 
 // A worker is silent after this multiple of its average time between shares.
 #define SILENT_SHARES 10
-#define FEE_WORKER    "(fee)" // the row of the fee in a statement
-#define BEFORE_FEE    "(fee(" // sorts just before it
+#define BEFORE_FEE    "(fee(" // sorts just before FEE_WORKER
 
 void tally_count(struct tally *tally, size_t verdict, uint64_t shares)
 {

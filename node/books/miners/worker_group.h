@@ -6,6 +6,10 @@
 
 #include <stddef.h>
 
+// The row of the operator's fee in a statement. It is a group of its own, and need not have the
+// common prefix.
+#define FEE_WORKER "(fee)"
+
 // The size of the common prefix of two names, up to its last separator and at most `most`.
 size_t worker_group_common(const char *name, const char *other, size_t most);
 // The size of the group's name, without the separator. common: size of the prefix of all names.

@@ -40,11 +40,20 @@ static bool is_before(const void *row, const void *name)
     return strcmp(((const struct statement_row *)row)->name, name) < 0;
 }
 
+// The rows are sorted, so the first and the last worker have the prefix that all of them share.
+static size_t find_common(const struct statement_row *rows, size_t count)
+{
+    if (count < 2)
+        return 0;
+    const size_t first = strcmp(rows[0].name, FEE_WORKER) == 0 ? 1 : 0;
+    const size_t last = count - (strcmp(rows[count - 1].name, FEE_WORKER) == 0 ? 2 : 1);
+    return first < last ? worker_group_common(rows[first].name, rows[last].name, SIZE_MAX) : 0;
+}
+
 size_t statement_group(struct statement_row *rows, size_t count)
 {
     size_t groups = 0;
-    size_t common =
-        count < 2 ? 0 : worker_group_common(rows[0].name, rows[count - 1].name, SIZE_MAX);
+    const size_t common = find_common(rows, count);
     for (size_t i = 0; i < count; i++) {
         struct statement_row row = rows[i];
         size_t size = worker_group_size(row.name, common), at = groups;

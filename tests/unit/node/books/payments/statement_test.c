@@ -35,3 +35,15 @@ UNIT_TEST(groups_are_sorted_by_their_own_names_and_one_worker_is_cut_too)
     assert_int_equal(statement_group(&one, 1), 1);
     assert_string_equal(one.name, "ana");
 }
+
+UNIT_TEST(row_of_the_fee_does_not_change_the_groups_of_workers)
+{
+    struct statement_row rows[] = {
+        {.name = "(fee)"}, {.name = "my-site-ana-1"}, {.name = "my-site-ben-1"}};
+    struct statement_row one[] = {{.name = "(fee)"}, {.name = "ana-1-2"}};
+    assert_int_equal(statement_group(rows, 3), 3);
+    assert_string_equal(rows[0].name, "(fee)");
+    assert_string_equal(rows[1].name, "my-site-ana");
+    assert_int_equal(statement_group(one, 2), 2);
+    assert_string_equal(one[1].name, "ana");
+}
