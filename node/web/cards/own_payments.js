@@ -20,9 +20,12 @@ export function ownPathOf(documents, places) {
 }
 
 /**
+ * Decides whether the tab shows all of the owner's payments, or only those of one address: the
+ * address that the browser remembers, or else the owner's only one.
  * @param {Api['OwnPayments']} own
- * @param {Known} documents - With those of the remembered address, or of the owner's only one.
- * @returns {boolean} False if that address has all these payments, or is somebody else's.
+ * @param {Known} documents - Includes the documents of that address.
+ * @returns {boolean} True if the owner has payments to another address or in another coin. Always
+ *     false if the address belongs to a guest, or to a miner at another node.
  */
 export function showsOwn({ payees, coins, unconfirmed, orphaned }, { payments, miner }) {
     const paid = [...payees, ...unconfirmed, ...orphaned];
