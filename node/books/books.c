@@ -110,14 +110,15 @@ static void note_grain(struct books *books, const struct new_share *grain)
 
 // Records an own pair at a session's first share. A small miner may need days for a grain, but its
 // payments file must list both coins right away, even after a restore. Each share that can earn
-// something does it again, for a session that is older than a repair or a live upgrade.
+// something does it again, for a session that is older than a repair or a live upgrade. The fee
+// has no session, so each of its shares does it.
 static void note_share(struct books *books, const struct stratum_checked_share *checked)
 {
     bool is_first = miner_book_checked(books->miner_book, checked, now_of(books));
     bool may_earn = checked->is_grain || checked->is_block || checked->is_aux_block;
-    bool is_of_owner =
-        checked->share != nullptr && (!checked->is_guest || checked->share->commitment->is_fee);
-    if ((is_first || may_earn) && is_of_owner && books->pool->aux_chain != nullptr)
+    if (checked->share == nullptr || books->pool->aux_chain == nullptr)
+        return;
+    if (checked->is_guest ? checked->share->commitment->is_fee : is_first || may_earn)
         pair_book_add_own(ledger_pairs(books->ledger), checked->share->payee);
 }
 
