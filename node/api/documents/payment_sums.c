@@ -1,5 +1,6 @@
 #include "node/api/documents/payment_sums.h"
 #include <string.h>
+#include "node/base/collections/sorted.h"
 #include "node/base/memory.h"
 #include "node/coin/chain_names.h"
 #include "node/coin/test_networks.h"
@@ -19,13 +20,16 @@ enum calendar_unit payment_sums_read_unit(const struct document_call *call)
                                       : CALENDAR_YEAR;
 }
 
+static bool begins_by(const void *sum, const void *day)
+{
+    return ((const struct payment_sum *)sum)->day <= *(const int64_t *)day;
+}
+
 void payment_sums_add(struct payment_sums *sums, const struct zone *zone, enum calendar_unit unit,
                       const struct payment *payment)
 {
     int64_t day = calendar_begin(zone_day(zone, payment->time), unit);
-    size_t end = sums->count;
-    while (end > 0 && sums->items[end - 1].day > day)
-        end--;
+    size_t end = sorted_index(&day, sums->items, sums->count, sizeof(*sums->items), begins_by);
     if (end == 0 || sums->items[end - 1].day != day) {
         sums->items = memory_grow(sums->items, sums->count, &sums->capacity, sizeof(*sums->items));
         memmove(sums->items + end + 1, sums->items + end,

@@ -206,9 +206,9 @@ static void add_script(struct document_scripts *scripts, const struct script *sc
     MEMORY_APPEND(scripts->items, scripts->count, scripts->capacity, *script);
 }
 
-static void add_miner(void *scripts, const struct miner_view *view)
+static void add_miner(void *scripts, const struct script *payout, bool)
 {
-    add_script(scripts, &view->payout);
+    add_script(scripts, payout);
 }
 
 void document_list_known_here(const struct document_sources *sources,
@@ -219,7 +219,7 @@ void document_list_known_here(const struct document_sources *sources,
         add_script(scripts, &earlier->miners[i]);
     for (size_t i = 0; i < earlier->logins_count; i++)
         add_script(scripts, &earlier->logins[i]);
-    miner_book_each(sources->books->miner_book, view_now(sources->view), add_miner, scripts);
+    miner_book_each_payout(sources->books->miner_book, add_miner, scripts);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         struct ledger_list found = ledger_found(sources->books->ledger, coin);
         for (size_t i = 0; i < found.count; i++)
@@ -279,9 +279,8 @@ static bool is_script_before(const void *item, const void *key)
     return payments_compare_scripts(item, key) < 0;
 }
 
-// An auxiliary address without any
-// recorded miner usually belongs to another shoal pool. Only a page that meets many addresses of
-// strangers lists the miners, to seek past the others.
+// An auxiliary address without any recorded miner usually belongs to another shoal pool. Only a
+// page that meets many addresses of strangers lists the miners, to seek past the others.
 enum found document_filter_miners(void *context, const struct script *script, struct script *next)
 {
     struct document_miner_filter *miners = context;

@@ -180,6 +180,10 @@ bool miner_book_has_guests(const struct miner_book *book);
 // Calls `visit` for every address, in no particular order.
 void miner_book_each(const struct miner_book *book, struct now now,
                      void (*visit)(void *context, const struct miner_view *view), void *context);
+// The same without figures, which cost far more. is_own: it is no guest's, and has a share here.
+void miner_book_each_payout(const struct miner_book *book,
+                            void (*visit)(void *context, const struct script *payout, bool is_own),
+                            void *context);
 // False if the address has never mined here, or was dropped.
 bool miner_book_find(const struct miner_book *book, const struct script *payout, struct now now,
                      struct miner_view *view);

@@ -60,6 +60,16 @@ void miner_book_each(const struct miner_book *book, struct now now,
     }
 }
 
+void miner_book_each_payout(const struct miner_book *book,
+                            void (*visit)(void *context, const struct script *payout, bool is_own),
+                            void *context)
+{
+    for (size_t i = 0; i < book->groups_count; i++) {
+        const struct payout_group *group = book->groups[i];
+        visit(context, &group->payout, group->origin != ORIGIN_GUEST && group->is_counted);
+    }
+}
+
 bool miner_book_find(const struct miner_book *book, const struct script *payout, struct now now,
                      struct miner_view *view)
 {
