@@ -5,10 +5,10 @@
 #include <string.h>
 #include "node/api/accounts/access.h"
 #include "node/api/documents/payment_sums.h"
+#include "node/base/collections/sorted.h"
 #include "node/base/memory.h"
-#include "node/view/miners/workers.h"
 
-#define PAGES_AT_ONCE 4
+#define PAGES_AT_ONCE 2 // a home with merged mining gets its answer in one turn
 #define PAYEES_MAX    100
 
 struct own_payee {
@@ -23,8 +23,18 @@ struct own_payment {
     struct payment payment;
 };
 
+// The scripts of one coin that unconfirmed or orphaned blocks pay, sorted. Most blocks pay the same
+// ones, and to find the miner of an auxiliary script takes several reads of the store.
+struct seen_scripts {
+    struct seen_script {
+        struct script script;
+        bool is_own;
+    } *items;
+    size_t count, capacity;
+};
+
 struct own_page {
-    bool has_begun;
+    bool has_begun, is_read;
     size_t addresses; // of the owner's miners, at the beginning
     struct document_period period;
     struct payment_walk walk; // its coin is COINS_RECORDED_MAX at the end
@@ -36,6 +46,9 @@ struct own_page {
     struct own_payment *rows;
     size_t rows_count, rows_capacity;
     size_t next;
+    struct seen_scripts *seen;       // for each coin; filled while the answer is written
+    struct document_scripts payouts; // the owner's, if there is an auxiliary coin
+    struct document_left_out left_out;
     struct payment_csv noted; // has only notes
 };
 
@@ -50,14 +63,18 @@ static void clear_page(void *state)
     struct own_page *page = state;
     for (size_t i = 0; i < COINS_RECORDED_MAX; i++)
         free(page->sums[i].items);
+    for (size_t i = 0; page->seen != nullptr && i < COINS_RECORDED_MAX; i++)
+        free(page->seen[i].items);
+    free(page->seen);
     free(page->filter.known.items);
+    free(page->payouts.items);
     free(page->rows);
     payment_csv_clear(&page->noted);
 }
 
-static void count_own(void *count, const struct view_miner *miner)
+static void count_own(void *count, const struct script *, bool is_own)
 {
-    *(size_t *)count += !miner->book.is_guest && !miner->book.has_only_logins;
+    *(size_t *)count += is_own;
 }
 
 static void begin_coin(const struct document_sources *sources, struct own_page *page, unsigned coin)
@@ -149,17 +166,45 @@ static void read_page(const struct document_sources *sources, struct document_ca
         begin_coin(sources, page, walk.coin + 1u);
 }
 
+// Prepares the search for auxiliary addresses that others have named with the owner's.
+static void begin_left_out(const struct document_sources *sources, struct own_page *page)
+{
+    struct document_scripts *payouts = &page->payouts;
+    enum coin aux;
+    size_t kept = 0;
+    if (!document_coins_find_aux(sources, nullptr, &aux))
+        return;
+    page->left_out = (struct document_left_out){aux, page->walk.since_s, page->walk.end_s,
+                                                .is_of_all_miners = true};
+    document_list_known_here(sources, payouts);
+    for (size_t i = 0; i < payouts->count; i++) {
+        if (!document_is_guest(sources, &payouts->items[i]))
+            payouts->items[kept++] = payouts->items[i];
+    }
+    payouts->count = kept;
+}
+
+static void add_note(void *file, const struct payment_csv_note *note)
+{
+    payment_csv_add_note(file, "%s", note->text);
+}
+
 static void find_notes(const struct document_sources *sources, struct document_call *call,
                        struct own_page *page)
 {
     struct document_coins coins = {};
     payment_csv_clear(&page->noted);
     memset(&page->noted, 0, sizeof(page->noted));
+    page->is_read = document_left_out_read(sources, call, &page->left_out, page->payouts.items,
+                                           page->payouts.count);
+    if (!page->is_read)
+        return;
+    document_left_out_each_note(sources, &page->left_out, add_note, &page->noted);
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
         struct payment_csv_note note;
         coins.has[coin] = document_coins_has(sources, coin);
         if (coins.has[coin] && document_write_vouched(sources, coin, &page->period, &note))
-            payment_csv_add_note(&page->noted, "%s", note.text);
+            add_note(&page->noted, &note);
     }
     document_note_forgotten(sources, call, &coins, &page->period, &page->noted);
 }
@@ -235,9 +280,9 @@ static const struct column payment_columns[] = {
 static const struct schema payment_schema =
     SCHEMA(payment_row, payment_columns, .name = "OwnPayment");
 
-static void put_payment(struct sink *sink, enum coin coin, const struct view_payment *payment)
+static void put_payment(struct sink *sink, const struct view_payment *payment)
 {
-    struct payment_row row = {make_payee(sink, coin, &payment->script, 0), *payment};
+    struct payment_row row = {make_payee(sink, payment->coin, &payment->script, 0), *payment};
     SINK_PUT(sink, &row);
 }
 
@@ -248,28 +293,55 @@ static void put_payments(struct sink *sink, const void *parent)
     for (const struct own_payment *at = page->rows; at < page->rows + page->rows_count; at++) {
         const struct view_payment payment =
             view_recorded_payment(sources->view, at->coin, &at->script, &at->payment);
-        put_payment(sink, at->coin, &payment);
+        put_payment(sink, &payment);
     }
+}
+
+struct unrecorded_list {
+    struct sink *sink;
+    struct seen_scripts *seen;
+};
+
+static bool is_seen_before(const void *item, const void *script)
+{
+    return script_compare(&((const struct seen_script *)item)->script, script) < 0;
+}
+
+static bool pays_owner(const struct unrecorded_list *list, const struct view_payment *payment)
+{
+    struct seen_scripts *seen = list->seen;
+    const size_t size = sizeof(*seen->items);
+    const size_t i = sorted_index(&payment->script, seen->items, seen->count, size, is_seen_before);
+    if (i < seen->count && script_equal(&seen->items[i].script, &payment->script))
+        return seen->items[i].is_own;
+    struct document_paid_payee payee = {.payee = {payment->coin, &payment->script}};
+    const enum found found = document_find_miner(list->sink->context, &payee);
+    if (found == FOUND_LATER)
+        return sink_found(list->sink, found);
+    seen->items = memory_grow(seen->items, seen->count, &seen->capacity, size);
+    memmove(seen->items + i + 1, seen->items + i, (seen->count++ - i) * size);
+    seen->items[i] = (struct seen_script){payment->script, payee.is_own};
+    return payee.is_own;
 }
 
 static bool put_if_own(void *context, const struct view_payment *payment)
 {
-    struct sink *sink = context;
-    const enum coin coin = payment->is_aux ? COIN_AUX : COIN_OWN;
-    struct document_paid_payee payee = {.payee = {coin, &payment->script}};
-    if (!sink_found(sink, document_find_miner(sink->context, &payee)) || !payee.is_own)
+    const struct unrecorded_list *list = context;
+    if (!pays_owner(list, payment))
         return false;
-    put_payment(sink, coin, payment);
+    put_payment(list->sink, payment);
     return true;
 }
 
 static void put_unrecorded(struct sink *sink, const struct own_page *page, bool is_orphaned)
 {
     const struct document_sources *sources = sink->context;
-    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+    for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
         const struct view_unrecorded wanted = {coin, page->walk.since_s, page->walk.end_s,
                                                is_orphaned};
-        view_offer_unrecorded(sources->view, &wanted, put_if_own, sink);
+        if (document_coins_has(sources, coin))
+            view_offer_unrecorded(sources->view, &wanted, put_if_own,
+                                  &(struct unrecorded_list){sink, &page->seen[coin]});
     }
 }
 
@@ -322,17 +394,20 @@ static struct own_page *find_page(const struct document_sources *sources,
 {
     struct own_page *page = document_state(call, sizeof(*page), clear_page);
     size_t addresses = 0;
-    if (page->has_begun && page->walk.coin < COINS_RECORDED_MAX)
+    if (page->has_begun && !page->is_read)
         return page;
-    view_each_address(sources->view, view_now(sources->view), count_own, &addresses);
+    miner_book_each_payout(sources->books->miner_book, count_own, &addresses);
     if (page->has_begun && page->addresses == addresses)
         return page;
     clear_page(page);
     memset(page, 0, sizeof(*page));
     page->addresses = addresses;
     page->has_begun = document_period_read(call, &page->period);
-    if (page->has_begun)
-        begin_coin(sources, page, COIN_OWN);
+    if (!page->has_begun)
+        return page;
+    page->seen = memory_new(COINS_RECORDED_MAX, sizeof(*page->seen));
+    begin_coin(sources, page, COIN_OWN);
+    begin_left_out(sources, page);
     return page;
 }
 

@@ -71,7 +71,7 @@ bool document_write_unpaired(const char *coin, const struct document_period *per
 
 static void mark_coin(void *has_payment, const struct view_payment *payment)
 {
-    ((bool *)has_payment)[payment->is_aux ? COIN_AUX : COIN_OWN] = true;
+    ((bool *)has_payment)[payment->coin] = true;
 }
 
 void document_payments_each_note(const struct document_sources *sources,
@@ -80,17 +80,18 @@ void document_payments_each_note(const struct document_sources *sources,
 {
     const struct view_payments *paid = &payments->paid;
     struct payment_csv_note note;
-    bool has_unconfirmed[COINS_COUNT] = {false};
+    bool has_unconfirmed[COINS_RECORDED_MAX] = {};
     if (is_first)
         view_each_unrecorded_payment(sources->view, paid, false, mark_coin, has_unconfirmed);
-    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+    for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
         if (!has_unconfirmed[coin])
             continue;
-        snprintf(
-            note.text, sizeof(note.text),
-            "Unconfirmed payments of %s are left out of sums and files until they are mature, or "
-            "a full node of this node has confirmed them.",
-            document_coin_label(sources, coin));
+        snprintf(note.text, sizeof(note.text),
+                 "Unconfirmed payments of %s are left out of sums and files until %s.",
+                 document_coin_label(sources, coin),
+                 coin < COINS_COUNT
+                     ? "they are mature, or a full node of this node has confirmed them"
+                     : "this node joins a pool of that coin again. Check them in your wallet");
         seen(context, &note);
     }
     document_left_out_each_note(sources, &payments->left_out, seen, context);

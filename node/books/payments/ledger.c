@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include "node/base/collections/sorted.h"
 #include "node/base/memory.h"
+#include "node/books/payments/earlier_blocks.h"
 #include "node/books/payments/earlier_gaps.h"
 #include "node/books/payments/forgotten.h"
 #include "node/books/payments/ledger_state.h"
@@ -38,6 +39,7 @@ struct ledger *ledger_new(const struct env *env, struct sharechain *chain, struc
             .scan = {.height = -1, .until_s = sharechain_pool(chain)->genesis_time}};
     ledger->is_loaded = pair_book_load(ledger->pairs) && ledger_load(ledger) &&
                         date_forgotten(ledger) && earlier_gaps_load(ledger) &&
+                        earlier_blocks_load(ledger) &&
                         earlier_book_load(&ledger->earlier, store, sharechain_pool(chain));
     // Documents count confirmations from these heights until the daemons report their tips.
     ledger->books[COIN_OWN].tip.height = header_chain_best(sharechain_headers(chain))->height;
@@ -59,6 +61,7 @@ void ledger_free(struct ledger *ledger)
     }
     pair_book_free(ledger->pairs);
     earlier_book_clear(&ledger->earlier);
+    earlier_blocks_clear(ledger);
     free(ledger->export_txids);
     free(ledger);
 }

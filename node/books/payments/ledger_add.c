@@ -69,8 +69,7 @@ static void add_find(struct coin_book *book, struct ledger_block *block,
     block->is_link = facts->is_link;
     block->is_solo = facts->is_solo;
     block->value_sats = facts->value_sats;
-    const struct coinbase_output output = {
-        block->value_sats, block->coin == COIN_AUX ? block->find.aux_script : block->payout_script};
+    const struct coinbase_output output = block_solo_output(block);
     insert(&book->found, book->found.count, block);
     if (block->time == 0)
         block->time = (uint32_t)block->find.found_at;

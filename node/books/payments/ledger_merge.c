@@ -190,8 +190,7 @@ static bool merge_find(void *context, struct bytes_view, struct bytes_view value
     pool_merge_add(coin->merge, (struct merge_place){.kind = RECORD_MINED_HERE},
                    (struct bytes_view){find.payout_script.bytes, find.payout_script.size},
                    RECORD_NO_KEY);
-    struct coinbase_output output = {find.value_sats, coin->role == COIN_AUX ? find.find.aux_script
-                                                                             : find.payout_script};
+    struct coinbase_output output = block_solo_output(&find);
     find.outputs = &output;
     find.outputs_count = 1;
     if (find.is_solo && find.state == BLOCK_ORPHANED)

@@ -154,6 +154,7 @@ struct ledger {
     struct pair_book *pairs;
     struct coin_book books[COINS_COUNT];
     struct earlier_book earlier;
+    struct block_array earlier_blocks[COINS_RECORDED_MAX]; // see earlier_blocks.h
     struct known_txid *export_txids;
     // New shares with false auxiliary bits, whose hashes are still to be read.
     struct suspect_share {
@@ -242,6 +243,12 @@ enum progress_part {
 // These encode or decode the record of a block or a find. Decoding a block allocates its outputs.
 void ledger_block_fields(struct codec *codec, struct ledger_block *block);
 void ledger_find_fields(struct codec *codec, struct ledger_block *block);
+// The only output of a solo block that was found here.
+static inline struct coinbase_output block_solo_output(const struct ledger_block *block)
+{
+    return (struct coinbase_output){
+        block->value_sats, block->coin == COIN_AUX ? block->find.aux_script : block->payout_script};
+}
 // Both return false if the disk has failed.
 bool ledger_load(struct ledger *ledger);
 bool ledger_load_progress(struct store *store, struct coin_book *book);

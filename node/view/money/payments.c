@@ -4,12 +4,22 @@
 #include <string.h>
 #include "node/base/collections/sorted.h"
 #include "node/base/memory.h"
+#include "node/books/payments/earlier_blocks.h"
+#include "node/io/pool/coins.h"
 #include "node/view/state.h"
 
 #define RECENT_MAX  100
 #define TIME_END_S  (INT64_C(1) << 32) // after the time of any block
 #define BATCH_COUNT 200                // each download keeps a few batches in memory
 #define WALK_COST   16                 // of a short walk, in payments
+
+// Of an earlier pool's coin, only the unconfirmed blocks are in memory.
+static struct view_maturity maturity_of(const struct view *view, const struct ledger_block *block)
+{
+    return block->coin < COINS_COUNT
+               ? view_maturity(view, block)
+               : (struct view_maturity){.spendable_in_s = -1, .is_unconfirmed = true};
+}
 
 // Describes a payment, whether it comes from a block in memory or from the store's records. The
 // ledger's block decides whether one is solo and mature. block nullptr: the ledger has dropped a
@@ -21,14 +31,16 @@ static struct view_payment describe(const struct view *view, enum coin coin,
     return (struct view_payment){
         .script = *script,
         .amount_sats = payment->amount_sats,
-        .is_aux = coin == COIN_AUX,
+        .coin = coin,
+        .is_aux = coin < COINS_COUNT ? coin == COIN_AUX
+                                     : chain_params_is_aux(pool_coins_chain(view->pool, coin)),
         .id = payment->id,
         .txid = payment->txid,
         .height = payment->height,
         .time_s = payment->time,
         .is_solo = block != nullptr && block->is_solo,
         .maturity = block != nullptr
-                        ? view_maturity(view, block)
+                        ? maturity_of(view, block)
                         : view_paid_maturity(view, coin, payment->height, payment->time)};
 }
 
@@ -323,7 +335,7 @@ static size_t sort_read_scripts(const struct view_payments *payments, enum coin 
 static bool is_unrecorded(const struct view *view, const struct ledger_block *block,
                           bool is_orphaned)
 {
-    const struct view_maturity maturity = view_maturity(view, block);
+    const struct view_maturity maturity = maturity_of(view, block);
     if (!is_orphaned)
         return maturity.is_unconfirmed;
     return !block_is_paying(block) &&
@@ -333,7 +345,9 @@ static bool is_unrecorded(const struct view *view, const struct ledger_block *bl
 void view_offer_unrecorded(const struct view *view, const struct view_unrecorded *wanted,
                            view_payment_take *take, void *context)
 {
-    struct ledger_list blocks = ledger_blocks(view->books->ledger, wanted->coin);
+    const struct ledger_list blocks =
+        (wanted->coin < COINS_COUNT ? ledger_blocks : earlier_blocks_get)(view->books->ledger,
+                                                                          wanted->coin);
     for (size_t i = blocks.count, count = 0; i > 0 && count < RECENT_MAX; i--) {
         const struct ledger_block *block = blocks.items[i - 1];
         const bool is_wanted = block->time >= wanted->since_s && block->time < wanted->end_s &&
@@ -365,7 +379,7 @@ static bool take_chosen(void *context, const struct view_payment *payment)
 void view_each_unrecorded_payment(const struct view *view, const struct view_payments *payments,
                                   bool is_orphaned, view_payment_visit *visit, void *context)
 {
-    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+    for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
         struct script_choice choice = {.visit = visit, .context = context};
         const struct view_unrecorded wanted = {coin, payments->since_s, payments->end_s,
                                                is_orphaned};

@@ -21,7 +21,8 @@ struct view_payment {
     const struct script *payout; // of its miner; nullptr for a recorded payment
     bool is_repeated;            // the previous output again, for another miner that has named it
     // The payment's block
-    bool is_aux; // of this pool's auxiliary chain
+    enum coin coin; // also one of an earlier pool
+    bool is_aux;    // that coin is an auxiliary one
     struct hash256 id;
     struct hash256 txid; // zero: unknown
     int64_t height, time_s;
@@ -95,7 +96,8 @@ void view_payments_clear(struct view_payments *payments);
 struct view_payment view_recorded_payment(const struct view *view, enum coin coin,
                                           const struct script *script,
                                           const struct payment *payment);
-// The payments that no record has: the unconfirmed or the orphaned ones of a coin of this pool.
+// The payments that no record has: the unconfirmed or the orphaned ones of a coin. The coin of an
+// earlier pool has only unconfirmed ones.
 struct view_unrecorded {
     enum coin coin;
     int64_t since_s, end_s;
@@ -106,8 +108,7 @@ typedef bool view_payment_take(void *context, const struct view_payment *payment
 void view_offer_unrecorded(const struct view *view, const struct view_unrecorded *wanted,
                            view_payment_take *take, void *context);
 // Visits the unconfirmed or the orphaned payments to the addresses of `payments` in its period, for
-// each coin of this pool. Order and limit are those of view_each_recent_payment. No record has
-// them.
+// each coin. Order and limit are those of view_each_recent_payment. No record has them.
 void view_each_unrecorded_payment(const struct view *view, const struct view_payments *payments,
                                   bool is_orphaned, view_payment_visit *visit, void *context);
 

@@ -194,8 +194,11 @@ const paymentColumns = [
     { label: 'Block', kind: 'text', cell: ({ height, id, isEarlier, found_at: at, now }) => ({
         main: count(height), href: isEarlier ? undefined : blockLink(id), note: ago(at, now),
         noteTime: at }) },
-    { label: 'State', kind: 'text', isMinor: true, cell: (payment) => (payment.isEarlier ?
-        { main: 'recorded', note: 'in a previous pool' } : fateOf({ fate: null, ...payment })) },
+    { label: 'State', kind: 'text', isMinor: true, cell: (payment) => (
+        !payment.isEarlier ? fateOf({ fate: null, ...payment }) :
+        payment.is_unconfirmed ?
+            { main: 'unconfirmed', tone: 'warn', note: 'in a previous pool: check your wallet' } :
+            { main: 'recorded', note: 'in a previous pool' }) },
     { label: 'Amount', kind: 'number', cell: (payment) => {
         const cell = paidCell(payment.money, payment);
         const to = payment.to ? `to …${payment.to.slice(-6)}` : '';
@@ -216,8 +219,10 @@ function ownRowsOf(own, list) {
 
 /** @param {Known['payments']} payments @param {'unconfirmed' | 'orphaned'} list @returns {Row[]} */
 function unrecordedOf(payments, list) {
-    return (payments?.[list] ?? []).filter((each) => each.is_aux || !payments?.is_aux).map((each) => ({
-        ...each, money: each.is_aux ? AUX_MONEY : OWN_MONEY, isEarlier: false }));
+    return !payments ? [] : payments[list].flatMap((each) => {
+        const coin = payeesOf(payments).find(({ is_aux: isAux }) => isAux === each.is_aux);
+        return coin ? [{ ...each, money: moneyOf(coin), isEarlier: coin.is_earlier_coin }] : [];
+    });
 }
 
 /** @param {HTMLElement} place @param {string[]} texts */
