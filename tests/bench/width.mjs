@@ -3,6 +3,7 @@
 // pays the largest address, which also has most workers, and three others.
 //
 // Each figure is the median of five runs, of which none finds its answer in the node's cache.
+// The store is in the kernel's cache at both sizes.
 // "node" is the processor time of all its threads, "command" that of the command itself, and "turn"
 // the processor time of the longest turn of the event loop. `shoal node` is the start. Then
 // open_overview.mjs gives the traffic of the dashboard's pages.
@@ -99,6 +100,7 @@ async function measure(size) {
     const requests = await readRequests(nodes[0]);
     const results = new Map(requests.map((request) => [request.name, { request, runs: [[], []] }]));
     const runAll = async (isWanted, round) => {
+        await Promise.all(nodes.map((wide) => wide.cacheStore()));
         for (const [serial, request] of requests.entries()) {
             // Payments and work have goals of their own, and took minutes in earlier releases.
             const asked = OF_RECORDS.test(request.name) ? nodes.slice(0, 1) : nodes;

@@ -1,7 +1,9 @@
 // The node that width.mjs measures: its pool, payments and workers, and what a request costs it.
-import { cpSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { cpSync, createReadStream, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
+import { Writable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
 import { addressOf } from '../e2e/lib/addresses.mjs';
 import { ApiClient } from '../e2e/lib/api_client.mjs';
 import { WAIT_S, sleep, waitFor } from '../e2e/lib/checks.mjs';
@@ -17,6 +19,7 @@ const LARGEST = addressOf('devchain', 'p2wpkh', 'largest'); // every block pays 
 const CHANNELS = 50; // of a connection
 const ADDRESSES_HERE = 0.4; // of the pool's, because a node lists at most 4096
 const NO_CREDIT = 1n << 253n; // a higher hash is no grain
+const LAST_YEAR = new Date(Date.now() - 365 * 86400e3).toISOString().slice(0, 10);
 const LONG_S = 300;
 const IDLE = { forMs: 500, cpuMs: 10 };
 const TURN_OFFSET = 8; // of longest_turn_ns in life_probe.h
@@ -42,7 +45,7 @@ export async function growPool(bin, { links, addresses, payments }) {
 export class WideNode {
     connections = [];
     /** What requests refer to. */
-    values = { address: LARGEST.address, team: TEAM };
+    values = { address: LARGEST.address, team: TEAM, lastYear: LAST_YEAR };
 
     static async start(name, program, { place, coinFlags }, size) {
         const wide = new WideNode();
@@ -61,7 +64,11 @@ export class WideNode {
             program, data: wide.folder, 'http-listen': `127.0.0.1:${wide.port}`, rendezvous: 0,
             'peer-listen': `127.0.0.1:${await freePort()}`, 'log-level': 'warn',
             'stratum-connections': 2 * size.workers, 'stratum-difficulty': 1e-9,
-            'stratum-difficulty-min': 1e-9, ...FOR_RESTING_RIGS });
+            'stratum-difficulty-min': 1e-9, ...FOR_RESTING_RIGS,
+            // With a fee, estimates cost more. Earlier releases refuse these keys.
+            ...(dirname(program) === BIN && {
+                'stratum-listen-customers': `127.0.0.1:${await freePort()}`, 'stratum-fee': 2,
+                'stratum-fee-address': LARGEST.address }) });
         wide.node.env = { LD_PRELOAD: join(BIN, '../tests/liblife_probe.so'),
                           LIFE_PROBE_FILE: wide.probe };
         await wide.node.start(LONG_S);
@@ -127,6 +134,12 @@ export class WideNode {
             this.connections.push(shared.socket);
         }
         this.values.worker = `rig${2 * addresses}`;
+    }
+
+    /** A page of the store costs five times as much if the kernel has dropped it from its cache. */
+    cacheStore() {
+        const nowhere = new Writable({ write: (_, encoding, done) => done() });
+        return pipeline(createReadStream(join(this.node.data, 'chain/store.mdb')), nowhere);
     }
 
     /** Of all threads. */

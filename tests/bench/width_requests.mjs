@@ -13,6 +13,9 @@
 import { PASSWORD } from './width_node.mjs';
 
 const STRANGER = '192.0.2.7'; // is only banned and awaited
+// The node keeps the sums of payments for the next equal request, so each run names another year.
+const UNSUMMED = 'until=21{round}0';
+const PAID = 'sum=paid&since=2020'; // all payments
 const withAccount = { before: (wide, fresh) => wide.addAccount(fresh) };
 const after = (words) => ({ before: (wide) => wide.ask(words) });
 const made = (path, body) => ({ before: async (wide, fresh) =>
@@ -48,7 +51,8 @@ const COMMANDS = {
     address: ['{address}'],
     workers: ['', '{worker}'],
     payouts: ['', '{address}', '{address} --csv', '--csv', '--csv --all'],
-    statement: ['{address} --sum 1', '{address} --sum 1 --csv'],
+    statement: ['{address} --sum 1', '{address} --sum 1 --csv', '{address} --since 2020'],
+    events: ['', '--json'],
     block: ['{block}'],
     evidence: ['{block}'],
     invite: ['--address 127.0.0.1'],
@@ -71,17 +75,17 @@ const COMMANDS = {
 const ROUTES = {
     'GET /activity': ['', '?address={address}'],
     'GET /addresses': ['', '?miners=own'],
-    'GET /addresses/{address}/payments': ['', '?by=day'],
-    'GET /addresses/{address}/payments/file': ['?until=2021'], // all would exceed its limit
-    'GET /addresses/{address}/statement': ['?sum=1'],
-    'GET /addresses/{address}/statement.csv': ['?sum=1'],
+    'GET /addresses/{address}/payments': ['', `?${UNSUMMED}`, `?by=day&${UNSUMMED}`],
+    'GET /addresses/{address}/payments/file': ['?since={lastYear}'], // all would exceed its limit
+    'GET /addresses/{address}/statement': ['?sum=1', `?${PAID}`],
+    'GET /addresses/{address}/statement.csv': ['?sum=1', `?${PAID}`],
     'GET /connect': ['?address={address}'],
     'GET /hashrate': ['', '?span=week'],
     'GET /invitation': ['?address=127.0.0.1'],
     'GET /milestones': ['', '?address={address}'],
     'GET /miners': ['', '?address={address}'],
-    'GET /own-payments': ['', '?by=day'],
-    'GET /payments': ['', '?miners=all', '?address={address}'],
+    'GET /own-payments': ['', `?${UNSUMMED}`, `?by=day&${UNSUMMED}`],
+    'GET /payments': ['', '?miners=all', '?miners=own', '?address={address}'],
     'GET /shares': ['', '?address={address}'],
     'GET /standings': ['', '?period=all&address={address}', '?kind=best_share', '?kind=streak'],
     'GET /workers': ['', '?sort=name', '?sort=hashrate', '?search=rig1', '?address={address}'],

@@ -2,18 +2,22 @@
 // large tax file. The store keeps its schema, so that an earlier release can still open its own.
 //
 // add_payments STORE SCRIPT_IN_HEX COUNT [OTHERS]
-// With OTHERS, each block has a txid, and also pays three of that many other addresses in turn.
+// With OTHERS, each block has a txid, and also pays three of that many other addresses in turn. The
+// payments then end a month ago, so that a statement of the last three years can cover them.
 #include <limits.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include "node/base/encoding/hex.h"
 #include "node/books/payments/coinbases.h"
 #include "sharechain/store/store.h"
 #include "tests/support/share_maker.h"
 
 #define BEGIN_S     1600000000
+#define STEP_S      900
+#define MONTH_S     (30 * 86400)
 #define SETTLE_MS   60000
 #define AMOUNT_SATS 1000000
 #define OUTPUTS     4
@@ -31,11 +35,14 @@ static struct store *open_store(const char *path, uint32_t schema)
     return store;
 }
 
-static bool add_block(struct store *store, uint32_t height, struct script script, uint32_t others)
+static bool add_block(struct store *store, uint32_t begin_s, uint32_t height, struct script script,
+                      uint32_t others)
 {
     struct coinbase_output outputs[OUTPUTS] = {{AMOUNT_SATS, script}};
-    struct ledger_block block = {
-        .height = height, .time = BEGIN_S + 900 * height, .outputs = outputs, .outputs_count = 1};
+    struct ledger_block block = {.height = height,
+                                 .time = begin_s + STEP_S * height,
+                                 .outputs = outputs,
+                                 .outputs_count = 1};
     crypto_generichash(block.id.bytes, sizeof(block.id), (const uint8_t *)&height, sizeof(height),
                        nullptr, 0);
     if (others > 0) {
@@ -63,8 +70,11 @@ int main(int argc, char **argv)
         return 1;
     store = open_store(argv[1], schema);
     const uint32_t others = argc == 5 ? (uint32_t)strtoul(argv[4], nullptr, 10) : 0;
-    for (uint32_t i = 1; i <= strtoul(argv[3], nullptr, 10); i++) {
-        if (!add_block(store, i, script, others))
+    const uint32_t count = (uint32_t)strtoul(argv[3], nullptr, 10);
+    const uint32_t begin_s =
+        others == 0 ? BEGIN_S : (uint32_t)time(nullptr) - MONTH_S - STEP_S * count;
+    for (uint32_t i = 1; i <= count; i++) {
+        if (!add_block(store, begin_s, i, script, others))
             return 1;
     }
     return store_settle(store, SETTLE_MS) && store_close(store) ? 0 : 1;
