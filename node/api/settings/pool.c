@@ -214,8 +214,9 @@ static bool leave_pool(struct settings_change *change, struct pool_wish *wish)
     for (size_t i = 0;
          (key = pool_earlier_key(i, wish->pool.chain != change->left.chain)) != nullptr; i++)
         config_copy_key(&change->setup, &wish->earlier, key);
-    // A trial usually begins without a full node, which turns borrowing on. Whoever then claims to
-    // have one has not chosen to borrow for real coins, and must be told if the node finds none.
+    // A trial on a test network often turns borrowing on. An owner who leaves it and enters a full
+    // node has not chosen to borrow for real coins, so the trial's setting is dropped. The node
+    // then reports a full node that it cannot reach, instead of borrowing in silence.
     if (chain_real_network(change->left.chain) != nullptr &&
         json_text_equals(settings_value(change, "place"), "url"))
         config_copy_key(&change->setup, &wish->earlier, "borrow-templates");

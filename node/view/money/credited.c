@@ -80,7 +80,8 @@ static bool has_other_work(const struct view *view, const struct miner_view *min
            exceeds(pace, pool_part * hashes_here(view, &miner->payout, pace->since));
 }
 
-// A node that is alone gets no shares of other nodes, so it cannot tell who still mines there.
+// A node that is alone receives no shares from other nodes. It therefore has no evidence that an
+// address is still mining at one of them.
 static bool sees_other_nodes(const struct view *view)
 {
     const struct mint *mint = view->mining->work.mint;
