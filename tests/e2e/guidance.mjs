@@ -114,6 +114,20 @@ async function judgeOwnAddress(watched) {
     check('the owner’s address is below the line before it', own.y >= above.y + above.height);
 }
 
+async function judgePoolHashrate(watched) {
+    const change = (document) => {
+        if (document.document === 'status')
+            Object.assign(document, { pool_hashrate: 17100 }).income.pool_hashrate = 24600;
+    };
+    await watched.whileChanged(change, async () => {
+        for (const page of ['', 'pool', 'chain']) {
+            await watched.goTo(page);
+            await watched.checkText(`#/${page} has the share-chain’s hashrate of a new pool`,
+                                    'main', (text) => /Pool hashrate\s+17\.1/i.test(text));
+        }
+    });
+}
+
 async function judgeBlocks(watched) {
     const change = ({ blocks = [], spans = [] }) => {
         blocks.forEach((block) => Object.assign(block, { place: null, fate: null }));
@@ -193,6 +207,7 @@ await script('guidance', () => withBrowser(async (browser) => {
     await part('the tax file', () => judgeFile(scene, watched));
     await part('the connect form', () => judgeOtherName(scene, watched));
     await part('the overview', () => judgeOwnAddress(watched));
+    await part('the pool’s hashrate', () => judgePoolHashrate(watched));
     await part('blocks', () => judgeBlocks(watched));
     await part('Settings', () => judgeSettings(member, watched));
     await part('a webhook', () => judgePlainWebhook(member));

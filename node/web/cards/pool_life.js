@@ -5,7 +5,6 @@ import { fillFigures, linkLink, makeCard, makeFigures, sharesOf } from '../widge
 import { ago, AUX_MONEY, count, counted, hashrate, OWN_MONEY, percent, shortlyAgo } from '../figures/units.js';
 
 const LINKS_SHOWN = 9;
-const NEW_LINKS = 60; // with fewer, this node's own miners can tell more than the share-chain
 const EXACT_NODES_MAX = 20; // the node knows all nodes of a small pool, and estimates larger ones
 
 /** @param {string | null} address - Of the owner. @returns {Paths} */
@@ -23,12 +22,11 @@ function effortFigures({ status, luck }) {
 
 /** @param {Shown} documents @returns {Figure[]} None for a pool without recorded work. */
 function figuresOf(documents) {
-    const { status: { pool_hashrate: measured, income, tip, network }, standings } = documents;
+    const { status: { pool_hashrate: rate, network }, standings } = documents;
     if (!standings?.count)
         return [];
     const { own } = standings;
     const nodes = network?.nodes ?? 1;
-    const isNew = tip.height <= NEW_LINKS;
     const isEstimate = nodes > EXACT_NODES_MAX;
     return [
         ...effortFigures(documents),
@@ -36,8 +34,7 @@ function figuresOf(documents) {
         { label: 'Nodes', value: count(isEstimate ? Number(nodes.toPrecision(2)) : nodes),
           note: nodes === 1 ? 'this one' :
               `${isEstimate ? 'estimated; ' : ''}connected to ${counted(network?.peers ?? 0, 'other')}` },
-        { label: 'Pool hashrate', value: hashrate(isNew ? income.pool_hashrate : measured),
-          note: isNew ? 'estimated here' : 'estimated' },
+        ...(rate > 0 ? [{ label: 'Pool hashrate', value: hashrate(rate), note: 'estimated' }] : []),
         ...(own === undefined ? [] : [{ label: 'Your place', value: `#${count(own.place)}`,
                                         note: `${percent(own.part)} of the work` }]),
     ];

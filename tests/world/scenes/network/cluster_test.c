@@ -1,4 +1,5 @@
 // Nodes find each other, mine one share-chain, catch up, and pay the miners of all.
+#include <math.h>
 #include "tests/world/command.h"
 #include "tests/world/scenes/network/cluster.h"
 
@@ -119,5 +120,26 @@ WORLD_TEST(private_pool_admits_only_nodes_with_its_secret)
         assert_int_equal(integer_at(shoal_ask(outsiders[i], "dht"), "nodes_ipv4"), 0);
         assert_false(truth_at(chain, "may_mint"));
         assert_contains(text_at(chain, "problem"), "seed");
+    }
+}
+
+WORLD_TEST(members_report_the_same_pool_hashrate_after_one_was_off)
+{
+    struct cluster cluster = cluster_begin(world, 2);
+    for (size_t i = 0; i < 6; i++) {
+        world_advance(world, 30 * SECOND);
+        rig_submit(cluster.rigs[i % 2], SHARE_LINK);
+    }
+    shoal_stop(cluster.nodes[1]);
+    world_advance(world, 2 * MINUTE);
+    cluster_revive(&cluster, 1);
+    cluster_await_agreement(&cluster, 5 * MINUTE);
+    for (int minute = 0; minute < 4; minute++) {
+        rig_submit(cluster.rigs[0], SHARE_LINK);
+        world_advance(world, MINUTE);
+        double rate = number_at(shoal_ask(cluster.nodes[0], "status"), "pool_hashrate");
+        assert_true(rate > 0);
+        assert_true(fabs(number_at(shoal_ask(cluster.nodes[1], "status"), "pool_hashrate") / rate -
+                         1) < 0.01);
     }
 }

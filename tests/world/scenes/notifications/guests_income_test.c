@@ -11,16 +11,22 @@ static void mine(struct world *world, struct rig *rig)
     }
 }
 
+static struct rig *start_with_guest(struct scene *scene)
+{
+    shoal_configure(scene->node, "stratum-public = 1");
+    scene_start(scene);
+    struct rig *guest =
+        rig_new(scene->node, &(struct rig_options){.name = "ben.rig", .port = SHOAL_PEER_PORT});
+    assert_true(rig_connect(guest));
+    world_until(scene->world, rig_has_job(guest), SECOND);
+    return guest;
+}
+
 WORLD_TEST(income_of_the_status_leaves_out_guests_and_lists_mark_them)
 {
     struct scene scene = scene_prepare(world);
-    shoal_configure(scene.node, "stratum-public = 1");
-    scene_start(&scene);
+    struct rig *guest = start_with_guest(&scene);
     struct client *client = client_new(scene.node, "visitor");
-    struct rig *guest =
-        rig_new(scene.node, &(struct rig_options){.name = "ben.rig", .port = SHOAL_PEER_PORT});
-    assert_true(rig_connect(guest));
-    world_until(world, rig_has_job(guest), SECOND);
     mine(world, guest);
     struct json_value income = json_get(client_read(client, "status"), "income");
     assert_true(json_is_null(json_get(income, "own")));
@@ -50,15 +56,21 @@ WORLD_TEST(income_of_the_status_leaves_out_guests_and_lists_mark_them)
         metrics, world_text(world, "shoal_worker_guest{address=\"%s\"", rig_address(scene.rig))));
 }
 
+WORLD_TEST(total_hashrate_for_tools_includes_guests_before_the_first_link)
+{
+    struct scene scene = scene_prepare(world);
+    struct rig *guest = start_with_guest(&scene);
+    mine(world, guest);
+    struct client *client = client_new(scene.node, "display");
+    double rate = number_at(client_read(client, "addresses/%s", rig_address(guest)), "hashrate_10m");
+    assert_true(rate > 0);
+    assert_float_equal(number_at(client_read(client, "/api/pool"), "totalHashRate") / rate, 1, 0.2);
+}
+
 WORLD_TEST(payments_of_the_owner_leave_out_guests_and_need_a_sign_in_beside_them)
 {
     struct scene scene = scene_prepare(world);
-    shoal_configure(scene.node, "stratum-public = 1");
-    scene_start(&scene);
-    struct rig *guest =
-        rig_new(scene.node, &(struct rig_options){.name = "ben.rig", .port = SHOAL_PEER_PORT});
-    assert_true(rig_connect(guest));
-    world_until(world, rig_has_job(guest), SECOND);
+    struct rig *guest = start_with_guest(&scene);
     struct rig *finders[] = {scene.rig, guest, rig_start(scene.node, "cho.rig")};
     for (size_t i = 0; i < 3; i++) {
         rig_submit(finders[i], SHARE_BLOCK);
