@@ -73,7 +73,7 @@ const COMMANDS = {
 };
 
 const ROUTES = {
-    'GET /activity': ['', '?address={address}'],
+    'GET /activity': ['', '?miners=own', '?address={address}'],
     'GET /addresses': ['', '?miners=own'],
     'GET /addresses/{address}/payments': ['', `?${UNSUMMED}`, `?by=day&${UNSUMMED}`],
     'GET /addresses/{address}/payments/file': ['?since={lastYear}'], // all would exceed its limit

@@ -41,5 +41,7 @@ await script('hosting', () => withBrowser(async (browser) => {
             const addresses = await (await fetch('api/v1/addresses?miners=own')).json();
             return addresses.total === 1 && onlyAddress({ addresses }) === null;
         }, scene.url));
+    await visitor.checkText('the overview counts only the operator’s share', '#summary',
+                            (text) => /without guests.*Shares\s+1\s/is.test(text));
     await visitor.close();
 }));

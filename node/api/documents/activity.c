@@ -1,5 +1,6 @@
-// The document "activity": hashrate, workers and best shares of an address or of the whole node.
-// Its size does not grow with the number of workers.
+// The document "activity": hashrate, workers and best shares of an address, of the owner or of the
+// whole node. Its size does not grow with the number of workers.
+#include <string.h>
 #include "node/api/documents/parts.h"
 #include "node/view/miners/activity.h"
 
@@ -63,6 +64,26 @@ static const struct column activity_columns[] = {
 static const struct schema activity_schema =
     SCHEMA(activity_page, activity_columns, .name = "Activity");
 
+struct activity_state {
+    struct view_workers workers;
+    struct view_own_sum own;
+};
+
+static void clear_activity(void *context)
+{
+    struct activity_state *state = context;
+    view_workers_clear(&state->workers);
+    view_own_sum_clear(&state->own);
+}
+
+static bool sum_own(const struct document_sources *sources, struct document_call *call,
+                    struct view_own_sum *own)
+{
+    enum own_sum_result result = view_own_sum_step(own, sources->view);
+    return document_stepped(call, result != OWN_SUM_STEPPED) &&
+           document_found(call, result == OWN_SUM_LATE ? FOUND_LATER : FOUND_YES);
+}
+
 static void put_activity(const struct document_sources *sources, struct document_call *call,
                          struct sink *sink)
 {
@@ -70,19 +91,24 @@ static void put_activity(const struct document_sources *sources, struct document
     bool has_address = document_value(call, "address")->is_given;
     if (has_address && !document_script(sources, call, "address", &payout))
         return;
-    struct activity_page page = {.history.payout = has_address ? &payout : nullptr,
-                                 .hides_temperatures = !document_shows_power(sources, call)};
-    struct view_workers *list = document_workers_state(call);
-    const struct script *chosen = page.history.payout;
-    bool has_temperatures = !page.hides_temperatures;
-    if (!document_stepped(call, view_activity_step(list, sources->view, chosen, has_temperatures)))
+    struct activity_state *state = document_state(call, sizeof(*state), clear_activity);
+    bool omits_guests = !has_address && strcmp(document_value(call, "miners")->text, "own") == 0 &&
+                        miner_book_has_guests(sources->books->miner_book);
+    const struct activity_choice chosen = {.payout = has_address ? &payout : nullptr,
+                                           .own = omits_guests ? &state->own : nullptr,
+                                           .has_temperatures = document_shows_power(sources, call)};
+    if (!document_stepped(call, view_activity_step(&state->workers, sources->view, &chosen)) ||
+        (omits_guests && !sum_own(sources, call, &state->own)))
         return;
-    view_activity(sources->view, chosen, list, has_temperatures, &page.view);
+    struct activity_page page = {.history = {.payout = chosen.payout, .own = chosen.own},
+                                 .hides_temperatures = !chosen.has_temperatures};
+    view_activity(sources->view, &chosen, &state->workers, &page.view);
     SINK_PUT(sink, &page);
 }
 
 static const struct api_parameter activity_parameters[] = {
     {PARAMETER_ADDRESS("Only the miners of this address.")},
+    {"miners", API_WORD, .words = "here own", .meaning = "own: all addresses but the guests'."},
 };
 
 const struct document activity_document = {

@@ -1,6 +1,7 @@
 // Columns that the documents on miners have in common: shares, hashrates and their history.
 #include <math.h>
 #include "node/api/documents/parts.h"
+#include "node/view/miners/own_sum.h"
 
 // A hashrate is averaged over at least this time, as in stratum/difficulty/rate.c, so that a new
 // chart agrees with the hashrate.
@@ -109,15 +110,28 @@ static void put_stretch(void *sink, const struct miner_stretch *stretch)
     SINK_PUT(sink, &row);
 }
 
+// False if a read is pending.
+static bool each_stretch(const struct document_sources *sources, const struct document_history *of,
+                         const struct miner_span *span,
+                         void (*visit)(void *context, const struct miner_stretch *stretch),
+                         void *context)
+{
+    if (of->own == nullptr)
+        return miner_book_each_stretch(sources->books->miner_book, of->payout, span, visit,
+                                       context);
+    const struct view_chart *chart = &of->own->charts[span->history];
+    for (size_t i = 0; i < chart->count; i++)
+        visit(context, &chart->items[i]);
+    return true;
+}
+
 static void put_stretches(struct sink *sink, const struct document_history *of,
                           enum miner_history history)
 {
     const struct document_sources *sources = sink->context;
     struct miner_span span = {history, view_now(sources->view), of->worker};
     // With a hanging disk, a chart with gaps is better than no page.
-    if (!miner_book_each_stretch(sources->books->miner_book, of->payout, &span, put_stretch,
-                                 sink) &&
-        !store_is_silent(sources->store))
+    if (!each_stretch(sources, of, &span, put_stretch, sink) && !store_is_silent(sources->store))
         sink_found(sink, FOUND_LATER);
 }
 
@@ -159,8 +173,8 @@ static void put_hour(struct sink *sink, const void *history)
     const struct document_sources *sources = sink->context;
     const struct document_history *of = history;
     struct miner_span span = {MINER_HOUR, view_now(sources->view), nullptr};
-    miner_book_each_stretch(sources->books->miner_book, of->payout, &span, put_moment,
-                            &(struct hour_walk){sink, wall_seconds(span.now.wall)});
+    each_stretch(sources, of, &span, put_moment,
+                 &(struct hour_walk){sink, wall_seconds(span.now.wall)});
 }
 
 static const struct column times_columns[] = {
@@ -174,7 +188,9 @@ static void put_times(struct sink *sink, const void *history)
     const struct document_sources *sources = sink->context;
     const struct document_history *of = history;
     struct miner_span span = {.now = view_now(sources->view), .worker = of->worker};
-    struct miner_times times = miner_book_times(sources->books->miner_book, of->payout, &span);
+    struct miner_times times =
+        of->own != nullptr ? of->own->times
+                           : miner_book_times(sources->books->miner_book, of->payout, &span);
     SINK_PUT(sink, &times);
 }
 

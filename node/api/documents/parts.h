@@ -157,8 +157,9 @@ extern const struct schema document_figures_schema;
 
 // The hashrate and shares of an address over time, or of one of its workers.
 struct document_history {
-    const struct script *payout; // nullptr: all addresses
-    const char *worker;          // nullptr: all
+    const struct script *payout;    // nullptr: all addresses
+    const char *worker;             // nullptr: all
+    const struct view_own_sum *own; // replaces both; or nullptr
 };
 extern const struct schema document_history_schema, document_worker_history_schema;
 // Like document_history_schema, plus the last hour. Not available for a worker.

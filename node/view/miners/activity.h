@@ -1,8 +1,9 @@
-// The recent hashrate and the best shares of one address, or of all miners of this node.
+// The recent hashrate and the best shares of one address, of the owner, or of all miners of this
+// node.
 #ifndef SHOAL_NODE_VIEW_MINERS_ACTIVITY_H
 #define SHOAL_NODE_VIEW_MINERS_ACTIVITY_H
 
-#include "node/view/work/hashrate.h"
+#include "node/view/miners/own_sum.h"
 #include "node/view/miners/workers.h"
 
 #define VIEW_ACTIVE_WORKERS_MAX 8
@@ -23,12 +24,16 @@ struct view_activity {
     struct view_active_worker workers[VIEW_ACTIVE_WORKERS_MAX]; // those with a problem first
     size_t workers_count;
 };
-// Chooses the workers, without inactive ones. payout: nullptr for all addresses.
+struct activity_choice {
+    const struct script *payout;    // nullptr: all addresses
+    const struct view_own_sum *own; // of these, only the owner's miners; or nullptr
+    bool has_temperatures;
+};
+// Chooses the workers, without inactive ones.
 bool view_activity_step(struct view_workers *list, const struct view *view,
-                        const struct script *payout, bool has_temperatures);
-// The result points into `list`.
-void view_activity(const struct view *view, const struct script *payout,
-                   const struct view_workers *list, bool has_temperatures,
-                   struct view_activity *activity);
+                        const struct activity_choice *chosen);
+// The result points into `list` and chosen->own.
+void view_activity(const struct view *view, const struct activity_choice *chosen,
+                   const struct view_workers *list, struct view_activity *activity);
 
 #endif

@@ -277,11 +277,18 @@ static bool has_prefix(const struct picking *picking, const struct worker_line *
            strncmp(line->name, picking->choice->prefix, picking->prefix_size) == 0;
 }
 
+static bool is_guest(const struct picking *picking, const struct worker_line *line)
+{
+    struct worker_view worker;
+    miner_book_glance_worker(line->worker, picking->now, &worker);
+    return worker.is_guest;
+}
+
 static void add_line(struct view_workers *list, const struct picking *picking,
                      const struct worker_line *line)
 {
     const struct worker_choice *choice = picking->choice;
-    if (!has_prefix(picking, line))
+    if (!has_prefix(picking, line) || (choice->omits_guests && is_guest(picking, line)))
         return;
     if (choice->wants_groups)
         add_to_group(list, line);

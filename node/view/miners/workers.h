@@ -71,6 +71,7 @@ struct worker_choice {
     const char *order; // "state" (problems first), "name", "hashrate" or "share" (oldest first)
     struct sorted_range page; // the range of the sorted list to read
     bool needs_device;        // only workers whose device has answered
+    bool omits_guests;        // also from the counts
     bool wants_groups;
     const struct heat
         *heat; // in the order "state", those that its alert names are first; or nullptr

@@ -11,9 +11,9 @@ const SUMMED_FROM = 5;
 
 /** @typedef {Api['Activity']} Activity */
 
-/** @param {string | null} address @returns {string} The path; without an address, of all. */
+/** @param {string | null} address @returns {string} The path; without an address, the owner's. */
 export function activityPathOf(address) {
-    return address === null ? 'activity' : `activity?address=${encodeURIComponent(address)}`;
+    return `activity?${address === null ? 'miners=own' : `address=${encodeURIComponent(address)}`}`;
 }
 
 /** @param {Activity} activity @returns {boolean} Whether no worker is connected. */
@@ -112,7 +112,7 @@ export function makeFleet() {
     const [fleet, tiles] = [make('div'), make('ul', { class: 'tiles' })];
     const [all, hint] = [make('a'), make('a', { href: '#/settings/prices' })];
     body.append(fleet, tiles, make('p', { class: 'after links' }, all, hint));
-    /** @param {Activity} activity @param {string | null} address - Null: of the whole node. */
+    /** @param {Activity} activity @param {string | null} address - Null: all of the owner. */
     const show = (activity, address) => {
         const states = statesOf(activity);
         const total = states.reduce((sum, each) => sum + each.total, 0);

@@ -1,4 +1,5 @@
 // Guests are marked wherever miners are listed, and what they earn is never the owner's.
+#include <math.h>
 #include <string.h>
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
@@ -56,15 +57,55 @@ WORLD_TEST(income_of_the_status_leaves_out_guests_and_lists_mark_them)
         metrics, world_text(world, "shoal_worker_guest{address=\"%s\"", rig_address(scene.rig))));
 }
 
+static int64_t accepted_in(struct json_value chart)
+{
+    int64_t sum = 0;
+    for (struct json_value step = json_first(chart); json_exists(step); step = json_next(step))
+        sum += integer_at(step, "2");
+    return sum;
+}
+
+WORLD_TEST(activity_of_the_owner_adds_up_its_addresses_without_guests)
+{
+    struct scene scene = scene_prepare(world);
+    struct rig *guest = start_with_guest(&scene);
+    struct client *client = client_new(scene.node, "visitor");
+    const int64_t own_count = 10; // more than one step adds
+    mine(world, guest);
+    for (int64_t i = 1; i < own_count; i++)
+        rig_submit(rig_start(scene.node, world_text(world, "own%d.rig", (int)i)), SHARE_PLAIN);
+    rig_submit(scene.rig, SHARE_PLAIN);
+    rig_submit(guest, SHARE_LINK);
+    world_advance(world, MINUTE);
+    struct json_value own = client_read(client, "activity?miners=own");
+    struct json_value all = client_read(client, "activity");
+    struct json_value of_guest = client_read(client, "activity?address=%s", rig_address(guest));
+    assert_int_equal(integer_at(own, "shares.accepted"), own_count);
+    assert_int_equal(integer_at(all, "shares.accepted"), own_count + 6);
+    assert_int_equal(integer_at(own, "workers_mining"), own_count);
+    static const char *const charts[] = {"history.hour", "history.day", "history.week"};
+    for (size_t i = 0; i < 3; i++)
+        assert_int_equal(accepted_in(value_at(own, charts[i])), own_count);
+    assert_true(fabs((number_at(own, "hashrate_here") + number_at(of_guest, "hashrate_here")) /
+                         number_at(all, "hashrate_here") -
+                     1) < 0.02);
+    assert_int_equal(count_at(own, "best_shares"), own_count);
+    for (int i = 0; i < own_count; i++)
+        assert_string_not_equal(text_at(own, world_text(world, "best_shares.%d.address", i)),
+                                rig_address(guest));
+}
+
 WORLD_TEST(total_hashrate_for_tools_includes_guests_before_the_first_link)
 {
     struct scene scene = scene_prepare(world);
     struct rig *guest = start_with_guest(&scene);
     mine(world, guest);
     struct client *client = client_new(scene.node, "display");
-    double rate = number_at(client_read(client, "addresses/%s", rig_address(guest)), "hashrate_10m");
+    double rate =
+        number_at(client_read(client, "addresses/%s", rig_address(guest)), "hashrate_10m");
     assert_true(rate > 0);
-    assert_float_equal(number_at(client_read(client, "/api/pool"), "totalHashRate") / rate, 1, 0.2);
+    assert_true(fabs(number_at(client_read(client, "/api/pool"), "totalHashRate") / rate - 1) <
+                0.2);
 }
 
 WORLD_TEST(payments_of_the_owner_leave_out_guests_and_need_a_sign_in_beside_them)
