@@ -13,7 +13,7 @@
 #define REPEAT_MS     (INT64_C(6) * 3600 * 1000)
 #define MARGIN_S      86400 // far more than the times of blocks and links can be wrong
 #define LISTED_MAX    65536 // more blocks than a share-chain has
-#define NEWEST_MAX    12    // whole breakdowns in memory, of BREAKDOWN_SAVED_MAX lines at most
+#define NEWEST_MAX    12    // whole breakdowns of a coin, of BREAKDOWN_SAVED_MAX lines at most
 #define PAIRS_AT_ONCE 64    // reads
 
 struct script_list {
@@ -46,7 +46,7 @@ struct own_breakdowns {
     struct mono_time round_at, repeat_at;
     uint32_t root_height; // at the last round
     struct breakdown_round round;
-    struct newest_block newest[NEWEST_MAX];
+    struct newest_block newest[COINS_COUNT][NEWEST_MAX];
 };
 
 struct own_breakdowns *own_breakdowns_new(const struct env *env, const struct sharechain *chain,
@@ -73,8 +73,10 @@ void own_breakdowns_free(struct own_breakdowns *book)
     if (book == nullptr)
         return;
     end_round(&book->round);
-    for (size_t i = 0; i < NEWEST_MAX; i++)
-        breakdown_clear(&book->newest[i].whole);
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        for (size_t i = 0; i < NEWEST_MAX; i++)
+            breakdown_clear(&book->newest[coin][i].whole);
+    }
     hash_set_clear(&book->listed);
     free(book);
 }
@@ -195,12 +197,12 @@ static void keep_own_lines(struct breakdown *whole, const struct breakdown *save
     whole->lines_count = kept;
 }
 
-const struct breakdown *own_breakdowns_newest(const struct own_breakdowns *book,
+const struct breakdown *own_breakdowns_newest(const struct own_breakdowns *book, enum coin coin,
                                               const struct hash256 *block)
 {
     for (size_t i = 0; i < NEWEST_MAX; i++) {
-        if (hash_equal(&book->newest[i].id, block))
-            return &book->newest[i].whole;
+        if (hash_equal(&book->newest[coin][i].id, block))
+            return &book->newest[coin][i].whole;
     }
     return nullptr;
 }
@@ -209,13 +211,13 @@ const struct breakdown *own_breakdowns_newest(const struct own_breakdowns *book,
 static void keep_newest(struct own_breakdowns *book, const struct hash256 *id,
                         const struct breakdown *whole)
 {
-    struct newest_block *lowest = book->newest;
+    struct newest_block *newest = book->newest[whole->coin], *lowest = newest;
     for (size_t i = 1; i < NEWEST_MAX; i++) {
-        if (book->newest[i].whole.height < lowest->whole.height)
-            lowest = &book->newest[i];
+        if (newest[i].whole.height < lowest->whole.height)
+            lowest = &newest[i];
     }
-    if (whole->coin != COIN_OWN || whole->lines_count > BREAKDOWN_SAVED_MAX ||
-        whole->height < lowest->whole.height || own_breakdowns_newest(book, id) != nullptr)
+    if (whole->lines_count > BREAKDOWN_SAVED_MAX || whole->height < lowest->whole.height ||
+        own_breakdowns_newest(book, whole->coin, id) != nullptr)
         return;
     breakdown_clear(&lowest->whole);
     *lowest = (struct newest_block){*id, *whole};

@@ -17,9 +17,9 @@ void own_breakdowns_free(struct own_breakdowns *book); // nullptr is allowed
 // new. True if the next call should follow soon.
 bool own_breakdowns_follow(struct own_breakdowns *book, const struct ledger *ledger,
                            struct now now);
-// The breakdown of one of the highest blocks of the pool's own coin, with the lines of all
-// addresses; nullptr if it is not in memory. It is valid until the next own_breakdowns_follow.
-const struct breakdown *own_breakdowns_newest(const struct own_breakdowns *book,
+// The breakdown of one of the highest blocks of a coin, with the lines of all addresses;
+// nullptr if it is not in memory. It is valid until the next own_breakdowns_follow.
+const struct breakdown *own_breakdowns_newest(const struct own_breakdowns *book, enum coin coin,
                                               const struct hash256 *block);
 
 #endif

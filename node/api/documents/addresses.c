@@ -92,7 +92,7 @@ struct address_page {
     struct view_outlook outlook;
     struct view_earnings earnings;
     struct view_aux_earnings aux;
-    struct view_outcomes recent;
+    struct view_outcomes recent, aux_recent;
     char notifications_url[600];
 };
 
@@ -159,7 +159,8 @@ static const struct column outcomes_columns[] = {
     COLUMN("amount_sats", view_outcomes, amount_sats, SATS, "What those blocks paid."),
     LIST("blocks", put_outcomes, outcome_schema, "The newest first."),
 };
-static const struct schema outcomes_schema = SCHEMA(view_outcomes, outcomes_columns);
+static const struct schema outcomes_schema =
+    SCHEMA(view_outcomes, outcomes_columns, .name = "Outcomes");
 
 static void put_worker(void *sink, const struct view_worker *worker)
 {
@@ -231,6 +232,9 @@ static const struct column address_columns[] = {
          "Payouts of past blocks, the newest first, 100 at most."),
     NESTED("recent", address_page, recent, outcomes_schema,
            "What the pool's last ten blocks of its own coin paid it, and why."),
+    NESTED("aux_recent", address_page, aux_recent, outcomes_schema,
+           "The same for its addresses on the auxiliary chain, if the pool has one.",
+           .omit = UNLESS(address_page, earnings.odds.has_aux)),
     COLUMN("notifications_url", address_page, notifications_url, TEXT,
            "Topic of ntfy with the notifications of this address; null: the operator offers none.",
            .null = IF_ZERO),
@@ -267,7 +271,9 @@ static void put_address(const struct document_sources *sources, struct document_
     if (sources->pool->aux_chain != nullptr)
         view_aux_earnings_init(&page.aux, sources->view, &page.miner.book, &state->aux_miners);
     page.earnings = view_earnings(sources->view, &page.miner.book, page.aux.part);
-    view_outcomes(sources->view, &payout, &page.recent);
+    view_outcomes(sources->view, COIN_OWN, &payout, &page.recent);
+    if (page.earnings.odds.has_aux)
+        view_outcomes(sources->view, COIN_AUX, &payout, &page.aux_recent);
     page.aux.payment = page.earnings.odds.aux_payment;
     if (sources->notify == nullptr ||
         !notify_owner_url(sources->notify, &payout, page.notifications_url))

@@ -1,4 +1,4 @@
-// What the pool's newest blocks of its own coin have paid to an address, and why.
+// What the pool's newest blocks of a coin have paid to an address, and why.
 #ifndef SHOAL_NODE_VIEW_MONEY_OUTCOMES_H
 #define SHOAL_NODE_VIEW_MONEY_OUTCOMES_H
 
@@ -24,7 +24,9 @@ struct view_outcomes {
     uint64_t due_sats, amount_sats; // the sums of those with has_due
 };
 // It does not wait for the disk: a block is "unknown" until its record has been read.
-void view_outcomes(const struct view *view, const struct script *payout,
+// With COIN_AUX, it adds up the auxiliary addresses that count for `payout` (pair_book.h), and
+// lists no block while it knows none of them.
+void view_outcomes(const struct view *view, enum coin coin, const struct script *payout,
                    struct view_outcomes *outcomes);
 
 #endif

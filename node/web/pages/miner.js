@@ -125,15 +125,16 @@ function makeParts(root, address) {
         shares: makeFold('shares', 'Your recorded shares',
                          'Only your hardest shares are recorded. They decide your payouts.'),
         paid: makeCard('paid', 'Blocks that paid you'),
-        outcomes: makeOutcomes(),
+        outcomes: makeOutcomes('outcomes', OWN_MONEY),
+        auxOutcomes: makeOutcomes('aux-outcomes', AUX_MONEY),
         more: make('p', { class: 'links' },
             make('a', { href: paymentsLink(address) }, 'Payments and tax file'),
             make('a', { href: `#/history/${encodeURIComponent(address)}` }, 'History'), explorer),
     };
     root.append(parts.whole, parts.verdict, parts.figures, parts.odds, parts.more,
                 parts.workers.card, parts.power.card, parts.chart.card, parts.paid.card,
-                parts.outcomes.card, parts.aux.card, parts.best.card, parts.shares.card,
-                parts.lookup);
+                parts.outcomes.card, parts.auxOutcomes.card, parts.aux.card, parts.best.card,
+                parts.shares.card, parts.lookup);
     return parts;
 }
 
@@ -229,7 +230,8 @@ export const miner = {
                 fillPager(pager, context.places, documents.shares.next);
             }
             hideEmpty(parts, documents.miner);
-            parts.outcomes.show(documents.miner, now);
+            parts.outcomes.show(documents.miner?.recent, now);
+            parts.auxOutcomes.show(documents.miner?.aux_recent, now);
             reset.hidden = !documents.miner?.is_known_here || !hasRole(context.role(), 'admin');
             if (documents.miner === null)
                 return;

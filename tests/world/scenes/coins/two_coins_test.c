@@ -65,6 +65,52 @@ WORLD_TEST(payment_to_an_auxiliary_address_of_two_miners_counts_once)
                             world_text(world, "%lld", (long long)sats));
 }
 
+static struct json_value aux_outcomes(const struct scene *scene, const struct rig *rig)
+{
+    return value_at(shoal_ask(scene->node, "{\"command\":\"address\",\"address\":\"%s\"}",
+                              rig_address(rig)), "aux_recent");
+}
+
+static int64_t aux_tip_paid(const struct scene *scene, const struct rig *rig)
+{
+    return coin_daemon_paid(scene->aux_daemon, coin_daemon_tip(scene->aux_daemon).height,
+                            rig_aux_address(rig));
+}
+
+WORLD_TEST(address_learns_why_a_block_of_the_auxiliary_chain_did_not_pay_it)
+{
+    struct scene scene = scene_prepare_merged(world);
+    coin_daemon_mine(scene.daemon, 10);
+    coin_daemon_mine(scene.aux_daemon, 10);
+    scene_start(&scene);
+    // Ana's second miner has another auxiliary address.
+    struct rig *second =
+        rig_new(scene.node, &(struct rig_options){.name = "ana.two", .aux_name = "other"});
+    assert_true(rig_connect(second));
+    world_until(world, rig_has_job(second), SECOND);
+    mine_both(&scene, 2);
+    rig_submit(second, SHARE_LINK);
+    mine_both(&scene, 8);
+    struct rig *late = rig_start(scene.node, "ben");
+    rig_submit(late, SHARE_AUX_BLOCK);
+    world_advance(world, MINUTE);
+
+    struct json_value recent = aux_outcomes(&scene, late);
+    assert_int_equal(integer_at(recent, "blocks.0.height"), coin_daemon_tip(scene.aux_daemon).height);
+    assert_string_equal(text_at(recent, "blocks.0.outcome"), "no_work");
+    assert_int_equal(aux_tip_paid(&scene, late), 0);
+    assert_contains(shoal_run(scene.node, "address %s", rig_address(late)),
+                    text_at(recent, "blocks.0.text"));
+    recent = aux_outcomes(&scene, scene.rig);
+    assert_string_equal(text_at(recent, "blocks.0.outcome"), "exact");
+    assert_true(aux_tip_paid(&scene, scene.rig) > 0 && aux_tip_paid(&scene, second) > 0);
+    assert_int_equal(strtoll(text_at(recent, "blocks.0.amount_sats"), nullptr, 10),
+                     aux_tip_paid(&scene, scene.rig) + aux_tip_paid(&scene, second));
+    coin_daemon_reorganise(scene.aux_daemon, 1);
+    world_advance(world, MINUTE);
+    assert_string_equal(text_at(aux_outcomes(&scene, scene.rig), "blocks.0.outcome"), "lost");
+}
+
 // What one block has paid to the scene's miner.
 struct paid {
     struct scene scene;
