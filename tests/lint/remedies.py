@@ -69,7 +69,6 @@ EXEMPT = {
     "node/io/pool/secret.c": ["secret: "],
     "sharechain/pool/pool.c": ["unknown key"],
     # It is part of a file, which is the same from the browser and the command.
-    "node/base/text/payment_csv.c": ["give one, in the command"],
     # Only a command names a folder.
     "node/api/backup/document.c": ['"%.300s" has no complete backup'],
     # They reach only the log.

@@ -285,15 +285,14 @@ static void note_values(struct payment_csv *file, enum coin coin)
 {
     const struct prices *prices = &file->prices[coin];
     const bool is_sheet = file->csv.form != CSV_PLAIN;
-    char advice[100] = "they are older than its first price";
+    // The command's file equals the download, so the advice names no option or field.
+    const char *advice =
+        prices->count == 0 ? "to fill it, enter a price" : "they are older than its first price";
     if (is_sheet && prices->currency != nullptr)
         payment_csv_add_note(file, "Prices and values of %s are in %s.", file->labels[coin],
                              prices->currency);
     if (file->unpriced[coin] == 0 || !explains_prices(file))
         return;
-    if (prices->count == 0) // one text, because the command's file equals the download
-        snprintf(advice, sizeof(advice), "give one, in the command by --price %s=PRICE",
-                 file->labels[coin]);
     payment_csv_add_note(file, "Payments of %s without a price have an empty value (%zu): %s.",
                          file->labels[coin], file->unpriced[coin], advice);
 }

@@ -254,8 +254,7 @@ async function downloadPayments({ address, places }, values, outcome, notes) {
     }
     const program = values.format in IMPORT_HINTS ? values.format : '';
     await saveRows(file.body, fileName('payments', values.since, values.until, program), outcome);
-    showNotes(notes, rows.map(({ text }) =>
-        `Note on this file: ${text.replace(/, in the command by \S+ \S+=PRICE/, ' above')}`));
+    showNotes(notes, rows.map(({ text }) => `Note on this file: ${text}`));
 }
 
 /** @param {Chosen} chosen */

@@ -67,8 +67,9 @@ WORLD_TEST(payment_to_an_auxiliary_address_of_two_miners_counts_once)
 
 static struct json_value aux_outcomes(const struct scene *scene, const struct rig *rig)
 {
-    return value_at(shoal_ask(scene->node, "{\"command\":\"address\",\"address\":\"%s\"}",
-                              rig_address(rig)), "aux_recent");
+    return value_at(
+        shoal_ask(scene->node, "{\"command\":\"address\",\"address\":\"%s\"}", rig_address(rig)),
+        "aux_recent");
 }
 
 static int64_t aux_tip_paid(const struct scene *scene, const struct rig *rig)
@@ -96,7 +97,8 @@ WORLD_TEST(address_learns_why_a_block_of_the_auxiliary_chain_did_not_pay_it)
     world_advance(world, MINUTE);
 
     struct json_value recent = aux_outcomes(&scene, late);
-    assert_int_equal(integer_at(recent, "blocks.0.height"), coin_daemon_tip(scene.aux_daemon).height);
+    assert_int_equal(integer_at(recent, "blocks.0.height"),
+                     coin_daemon_tip(scene.aux_daemon).height);
     assert_string_equal(text_at(recent, "blocks.0.outcome"), "no_work");
     assert_int_equal(aux_tip_paid(&scene, late), 0);
     assert_contains(shoal_run(scene.node, "address %s", rig_address(late)),
@@ -194,6 +196,7 @@ WORLD_TEST(price_belongs_to_one_coin)
     const char *file = download(scene, address, "price=90"), *note = strstr(file, "\"Note: ");
     assert_non_null(note);
     assert_contains(note, "empty value (1)");
+    assert_null(strstr(note, "--"));
     assert_contains(one.out, world_text(world, "%.*s", (int)(note - file), file));
 
     struct command_output both =
