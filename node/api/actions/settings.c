@@ -258,7 +258,7 @@ static const struct api_parameter pool_parameters[] = {
                  "pool file. `public` is the built-in pool of the coin, and `new` creates one. The "
                  "coin is that of the full node at `url`, else the current one."),
     TEXT("invitation", "An invitation, instead of `pool`. One to the current pool adds its seeds."),
-    TEXT("pool_name", "Name of a new pool."),
+    TEXT("pool_name", "Name of a new pool; \"My Club\" becomes my-club."),
     TEXT("hashrate", "Expected hashrate of a new pool, such as 5 TH/s."),
     TEXT("seeds", "Seeds, separated by blanks or commas."),
     JOINING,

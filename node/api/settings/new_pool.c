@@ -1,10 +1,10 @@
 // Creates a pool for the card of the pool: the defaults of the chain, and the operator's name and
 // hashrate.
-#include <ctype.h>
 #include <string.h>
 #include "node/api/settings/card.h"
 #include "node/base/text/units.h"
 #include "node/io/pool/choices.h"
+#include "node/io/pool/name.h"
 
 bool settings_read_hashrate(const char *text, double *hashrate, struct error *sentence)
 {
@@ -16,15 +16,12 @@ bool settings_read_hashrate(const char *text, double *hashrate, struct error *se
            error_set(sentence, "The hashrate %s.", sentence->text);
 }
 
-// Pool names have no capitals and no spaces.
 static bool set_name(struct settings_change *change, struct pool *pool)
 {
     char name[SETTINGS_TEXT_SIZE];
     struct pool_error wrong;
     settings_member_plain(change, "pool_name", name);
-    for (char *c = name; *c != '\0'; c++)
-        *c = *c == ' ' || *c == '_' ? '-' : (char)tolower((unsigned char)*c);
-    return pool_set(pool, "name", name, &wrong) ||
+    return pool_name_set_typed(pool, name, &wrong) ||
            settings_fail(change, "pool_name",
                          "Use 1 to 32 of these: a to z, digits, spaces and hyphens.");
 }

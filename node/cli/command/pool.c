@@ -15,6 +15,7 @@
 #include "node/io/pool/choices.h"
 #include "node/io/pool/daemon.h"
 #include "node/io/pool/earlier.h"
+#include "node/io/pool/name.h"
 #include "node/io/pool/value.h"
 #include "node/config/config.h"
 #include "node/config/check.h"
@@ -141,7 +142,9 @@ static bool set_keys(const struct command_line *line, struct pool *pool)
     struct pool_error error;
     for (size_t i = 0; pool_key_row(i, &key); i++) {
         const char *value = command_line_value(line, key.name);
-        if (value == nullptr || pool_set(pool, key.name, value, &error))
+        if (value == nullptr ||
+            (strcmp(key.name, "name") == 0 ? pool_name_set_typed(pool, value, &error)
+                                           : pool_set(pool, key.name, value, &error)))
             continue;
         command_fail(EXIT_MISUSED, "%s: %s", error.key, error.cause.text);
         return false;

@@ -7,7 +7,6 @@ import { whileBusy } from '../widgets/forms.js';
 import { makeRestore } from '../settings/restore.js';
 import { movedPage } from '../settings/kinds/all.js';
 import { testNetworkOf } from '../settings/kinds/daemon.js';
-import { poolNameOf } from '../settings/kinds/pool.js';
 import { worthlessWords } from '../frame/banners.js';
 import { keep, readKept, withoutSecrets } from './kept.js';
 import { followLinks } from './links.js';
@@ -299,8 +298,9 @@ async function goOn(event) {
     if (finishButton.hasAttribute('aria-disabled') || screen === 'restore' || !await isPoolKnown())
         return;
     showOutcome(byId('outcome'), '');
-    // As node/api/settings/new_pool.c, which sees the name only after the last screen.
-    if (!/^[a-z0-9-]{1,32}$/.test(poolNameOf(typedIn('pool').pool_name ?? 'none'))) {
+    // The node converts the name, but only after the last screen. It refuses these in any case.
+    const letters = (typedIn('pool').pool_name ?? 'none').replace(/[^\p{L}\d]/gu, '');
+    if (!/^[\p{Script=Latin}\d]{1,32}$/u.test(letters)) {
         clearFaults(['pool']);
         showRefusal([{ card: 'pool', field: 'pool_name',
                        detail: 'Use 1 to 32 of these: a to z, digits, spaces and hyphens.' }]);

@@ -60,19 +60,6 @@ function textOf(file) {
     });
 }
 
-/** @type {Record<string, string>} The Latin letters that Unicode does not decompose. */
-const PLAIN_LETTERS = { ß: 'ss', æ: 'ae', œ: 'oe', ø: 'o', ł: 'l', đ: 'd', ð: 'd', þ: 'th', ı: 'i' };
-
-/**
- * A pool's name has only a to z, digits and hyphens. Letters of other scripts stay, and are refused.
- * @param {string} typed - Such as "Anna's Gärten", which becomes "annas-garten".
- */
-export function poolNameOf(typed) {
-    return typed.replace(/['’´`]/g, '').normalize('NFKD').toLowerCase().replace(/\p{M}/gu, '')
-        .replace(/\p{L}/gu, (letter) => PLAIN_LETTERS[letter] ?? letter)
-        .replace(/[^\p{L}\p{N}]+/gu, '-').replace(/^-|-$/g, '');
-}
-
 /**
  * The fields that belong to a choice. Seeds appear for any pool once the node has reported a
  * problem with that field.
@@ -219,7 +206,6 @@ export const pool = {
     },
     async body({ choice, file, ...others }) {
         delete others.more;
-        others.pool_name &&= poolNameOf(others.pool_name);
         if (choice === 'file')
             return { ...others, pool: file === undefined ? others.pool : await textOf(file) };
         return choice === undefined || choice === 'invitation' ? others :

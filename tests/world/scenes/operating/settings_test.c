@@ -398,7 +398,8 @@ WORLD_TEST(private_pool_is_created_and_its_founder_stops_being_the_first_node)
     assert_refused(post(&owner, "pool", "{%s,'pool_name':'?','hashrate':'1k'}", wish), 400,
                    "\"parameter\":\"pool_name\"");
     assert_refused(post(&owner, "pool", "{%s,'pool_name':'a'}", wish), 400, "Enter a hashrate");
-    await_restart(&owner, post(&owner, "pool", "{%s,'pool_name':'My Club','hashrate':'1k'}", wish));
+    await_restart(&owner,
+                  post(&owner, "pool", "{%s,'pool_name':'My Clüb!','hashrate':'1k'}", wish));
     assert_string_equal(pool_name(&owner), "my-club");
     scene_await_work(node);
     assert_true(truth_at(client_read(owner.admin, "invitation"), "has_secret"));

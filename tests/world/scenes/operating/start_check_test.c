@@ -73,6 +73,12 @@ WORLD_TEST(data_directory_that_cannot_hold_the_control_socket_fails_the_check)
     }
 }
 
+WORLD_TEST(test_without_a_receiver_names_the_configuration_file)
+{
+    struct scene scene = scene_begin(world);
+    assert_contains(shoal_try(scene.node, "notify-test").error, ".conf ");
+}
+
 WORLD_TEST(reload_names_a_setting_as_the_manual_does)
 {
     struct scene scene = scene_begin(world);

@@ -67,6 +67,33 @@ UNIT_TEST(new_pool_mines_dogecoin_with_litecoin)
     }
 }
 
+UNIT_TEST(typed_name_of_a_new_pool_is_converted_or_refused)
+{
+    const char *const cases[][2] = {
+        {"Gärtner", "gartner"},
+        {"Ga\u0308rtner", "gartner"},
+        {"Anna's club", "annas-club"},
+        {" Große Łódź – Việt 2! ", "grosse-lodz-viet-2"},
+        {"-valid--name-", "-valid--name-"},
+        {"Straße 8901234567890123456789012", nullptr},
+        {"Straße 901234567890123456789012", "strasse-901234567890123456789012"},
+        {"Клуб 1", nullptr},
+        {"a\xff", nullptr},
+        {"?", nullptr}};
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct run new = {"pool", ARGV("new", "--chain", "regtest", "--name", cases[i][0],
+                                       "--anchor-header", ANCHOR, "-")};
+        struct said said;
+        struct pool pool;
+        struct pool_error wrong;
+        assert_int_equal(run(&new, &said), cases[i][1] == nullptr ? EXIT_MISUSED : EXIT_OK);
+        if (cases[i][1] == nullptr)
+            continue;
+        assert_true(pool_parse(said.out, strlen(said.out), &pool, &wrong));
+        assert_string_equal(pool.name, cases[i][1]);
+    }
+}
+
 UNIT_TEST(new_pool_has_the_sizes_of_its_chain)
 {
     const struct {
