@@ -140,6 +140,9 @@ async function judgeBlocks(watched) {
         await watched.checkText('the count of found blocks tells the lost ones',
                                 '[aria-label="Luck"]', (text) => /7.*lost/.test(text));
     });
+    await watched.goTo('standings/blocks/all');
+    await watched.checkText('the standings say that they count lost blocks', 'main',
+                            (text) => text.includes('lost'));
 }
 
 async function judgeSettings({ node }, watched) {

@@ -68,7 +68,6 @@ EXEMPT = {
     "node/mining/swarm/identity.c": ["the salt of"],
     "node/io/pool/secret.c": ["secret: "],
     "sharechain/pool/pool.c": ["unknown key"],
-    # It is part of a file, which is the same from the browser and the command.
     # Only a command names a folder.
     "node/api/backup/document.c": ['"%.300s" has no complete backup'],
     # They reach only the log.

@@ -41,6 +41,29 @@ async function judgeWords(watched, scene) {
     check('a miner without one sees what to do', true);
 }
 
+// A miner that has just begun: each block so far was found without its work.
+async function judgeOutcomes(watched, scene) {
+    const late = await scene.connect('dora', 'p2sh', scene.auxAddress('dora'));
+    await late.grain();
+    await watched.goTo(`miner/${scene.address('p2sh')}`);
+    for (const card of ['#outcomes', '#aux-outcomes'])
+        await watched.checkText(`${card} says why recent blocks did not pay`, card,
+                                (text) => text.includes('no work of this address'));
+    await watched.judgeLayout('the outcomes of recent blocks');
+}
+
+async function judgeCoinNames(watched, scene) {
+    const change = ({ aux }) => aux?.paid?.forEach((paid) => { paid.place = 'orphaned'; });
+    await watched.whileChanged(change, async () => {
+        await watched.goTo(`miner/${scene.address('p2wpkh')}`);
+        await watched.checkText('an orphaned payment names its coin', '#paid',
+                                (text) => text.includes('orphaned devchain-aux'));
+        await watched.checkText('the best share names the coin of its block',
+                                '[aria-label="At a glance"]',
+                                (text) => /Best share.*devchain-scrypt block/is.test(text));
+    });
+}
+
 async function judgeEfficiency(watched) {
     const change = (document) => {
         if (document.document === 'status') {
@@ -329,6 +352,8 @@ export async function judgeMerged(browser) {
         }
     }
     await part('a crowded block', () => judgeCrowdedBlock(watched, scene, block));
+    await part('the coin of a block', () => judgeCoinNames(watched, scene));
+    await part('blocks that did not pay', () => judgeOutcomes(watched, scene));
     await part('connecting', () => judgeConnecting(watched, scene));
     watched.judgeQuiet('two coins');
     await part('a lost daemon', () => judgeLostDaemon(scene, watched));
