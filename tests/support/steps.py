@@ -241,6 +241,7 @@ SEARCHES = [
     stories("seeds-slow", 10, "--fast-blocks", "dropped"),
     stories("seeds-devices", 30, "--devices", "real"),
     stories("seeds-failing", 10, "--devices", "failing"),
+    stories("seeds-customer", 10, "--customer"),
     stories("seeds-rest", 10, "--rest"),
     stories("seeds-outdated", 10, "--store", "outdated"),
     stories("seeds-damaged", 10, "--store", "damaged"),

@@ -120,6 +120,15 @@ static int64_t has_guest(const struct subject *subject)
     return false;
 }
 
+static int64_t count_fee_links(const struct subject *subject)
+{
+    const struct customer *customer = &subject->stage->customer;
+    int64_t count = 0;
+    for (size_t i = 0; i < customer->links_count; i++)
+        count += customer->links[i].is_fee;
+    return count;
+}
+
 static int64_t lacks_job(const struct subject *subject)
 {
     return !rig_has_job(subject->device->rig);
@@ -267,6 +276,7 @@ static const struct {
     [FALL_BACK_REFUSES_DOGECOIN] = {"a fall-back pool refuses Dogecoin",
                                     .read = has_login_without_aux},
     [STRANGER_NAMES_ADDRESS] = {"a stranger names an address", .read = is_stranger_paid},
+    [CUSTOMER_MINES] = {"a customer pays a fee", .read = count_fee_links},
     [DISK_IS_SLOW] = {"a slow disk", .read = has_slow_commit},
     [FALL_BACK_TAKES_NO_SHARES] = {"a fall-back pool takes no shares", .read = count_suspensions},
 };

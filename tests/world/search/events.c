@@ -7,6 +7,7 @@
 #include "tests/world/client.h"
 #include "tests/world/command.h"
 #include "tests/world/io/damage.h"
+#include "tests/world/search/customer.h"
 #include "tests/world/search/delays.h"
 #include "tests/world/search/hashing.h"
 #include "tests/world/search/holdings.h"
@@ -751,6 +752,11 @@ static const struct event_type types[PLAN_EVENT_KINDS] = {
                                 .each_step = stranger_step,
                                 .end = stranger_end,
                                 .ways = {"is named with a stranger's Dogecoin address"}},
+    [CUSTOMER_MINES] = {.lasts_max_ms = 50 * MINUTE,
+                        .begin = customer_begin,
+                        .each_step = customer_step,
+                        .end = customer_end,
+                        .ways = {"hosts a customer for a fee"}},
     [GUESTS_IDLE] = {.weight = 1,
                      .lasts_max_ms = 20 * MINUTE,
                      .each_step = send_guests,

@@ -28,10 +28,10 @@
 #define DOUBLINGS_MAX 4
 
 static const struct judge_rule *const rules[] = {
-    &rule_needs,   &rule_work,    &rule_blocks,      &rule_credit, &rule_problems,
-    &rule_figures, &rule_tax,     &rule_backup,      &rule_news,   &rule_absence,
-    &rule_waste,   &rule_payouts, &rule_verdict,     &rule_rest,   &rule_solo,
-    &rule_outage,  &rule_reach,   &rule_backup_pool, &rule_main,   &rule_dogecoin};
+    &rule_needs,   &rule_work,     &rule_blocks, &rule_credit,  &rule_problems, &rule_figures,
+    &rule_tax,     &rule_backup,   &rule_news,   &rule_absence, &rule_waste,    &rule_payouts,
+    &rule_verdict, &rule_rest,     &rule_solo,   &rule_outage,  &rule_reach,    &rule_backup_pool,
+    &rule_main,    &rule_dogecoin, &rule_fee};
 #define RULES_COUNT (sizeof(rules) / sizeof(rules[0]))
 
 struct judge *judge_new(const struct stage *stage, struct judge_verdict *verdict)

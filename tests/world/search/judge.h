@@ -56,7 +56,7 @@ struct judge_rule {
 extern const struct judge_rule rule_needs, rule_work, rule_blocks, rule_problems, rule_figures,
     rule_tax, rule_backup, rule_news, rule_absence, rule_waste, rule_payouts, rule_verdict,
     rule_rest, rule_solo, rule_outage, rule_reach, rule_credit, rule_backup_pool, rule_main,
-    rule_dogecoin;
+    rule_dogecoin, rule_fee;
 
 // The judge lasts as long as the world.
 struct judge *judge_new(const struct stage *stage, struct judge_verdict *verdict);

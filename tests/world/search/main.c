@@ -16,7 +16,8 @@
 struct wishes {
     uint64_t seed, last_seed, jobs;
     const char *cuts, *activation, *devices, *store;
-    bool has_rest, has_main_rules, has_narrow_line, has_doubtful_pools, needs_effects, shrinks;
+    bool has_rest, has_main_rules, has_narrow_line, has_doubtful_pools, has_customer;
+    bool needs_effects, shrinks;
 };
 
 static const struct option options[] = {
@@ -44,6 +45,8 @@ static const struct option options[] = {
      nullptr, nullptr,
      "The nodes have a fixed user for their fall-back pools, or none. On Litecoin, a pool may lack "
      "merged mining."},
+    {"customer", OPTION_FLAG, offsetof(struct wishes, has_customer), 0, 0, nullptr, nullptr,
+     nullptr, "The first node hosts a customer, whose links pay a fee."},
     {"store", OPTION_CHOICE, offsetof(struct wishes, store), 0, 0, "usual",
      "usual|outdated|damaged", nullptr,
      "One node returns with a store that is older than its peers' pruning, or loses a page of it."},
@@ -76,7 +79,7 @@ static struct plan_origin origin_of(const struct wishes *wishes, uint64_t seed)
                                                {.store = PLAN_STORE_DAMAGED},
                                                {.has_main_rules = true},
                                                {.has_narrow_line = true},
-                                               {.has_doubtful_pools = true}};
+                                               {.has_doubtful_pools = true, .has_customer = true}};
     struct plan_origin origin =
         turns[wishes->needs_effects ? seed % (sizeof(turns) / sizeof(turns[0])) : 0];
     origin.seed = seed;
@@ -84,6 +87,7 @@ static struct plan_origin origin_of(const struct wishes *wishes, uint64_t seed)
     origin.has_failing_device |= strcmp(wishes->devices, "failing") == 0;
     origin.has_narrow_line |= wishes->has_narrow_line;
     origin.has_doubtful_pools |= wishes->has_doubtful_pools;
+    origin.has_customer |= wishes->has_customer;
     origin.has_rest |= wishes->has_rest;
     origin.has_main_rules |= wishes->has_main_rules;
     if (strcmp(wishes->activation, "during") == 0)
@@ -113,13 +117,14 @@ static void report(const struct wishes *wishes, uint64_t seed, u128 cuts,
     if (!wishes->shrinks)
         return;
     const struct plan plan = shrink_apply(origin_of(wishes, seed), cuts);
-    printf("  world_search --fast-blocks %s --devices %s --store %s%s%s%s%s%s --seed %" PRIu64
+    printf("  world_search --fast-blocks %s --devices %s --store %s%s%s%s%s%s%s --seed %" PRIu64
            " --cuts %x%016" PRIx64 "\n",
            wishes->activation, wishes->devices, wishes->store, wishes->has_rest ? " --rest" : "",
            wishes->has_main_rules ? " --main-rules" : "",
            wishes->has_narrow_line ? " --narrow-line" : "",
            wishes->has_doubtful_pools ? " --doubtful-pools" : "",
-           wishes->needs_effects ? " --effects" : "", seed, (unsigned)(cuts >> 64), (uint64_t)cuts);
+           wishes->has_customer ? " --customer" : "", wishes->needs_effects ? " --effects" : "",
+           seed, (unsigned)(cuts >> 64), (uint64_t)cuts);
     story_print(&plan);
 }
 
@@ -164,11 +169,12 @@ int main(int argc, char **argv)
         return options_end(&option_set, result, error.text);
     if ((strcmp(wishes.activation, "never") != 0) + (strcmp(wishes.devices, "plain") != 0) +
             (strcmp(wishes.store, "usual") != 0) + wishes.has_rest + wishes.has_main_rules +
-            wishes.has_narrow_line + wishes.has_doubtful_pools + wishes.needs_effects >
+            wishes.has_narrow_line + wishes.has_doubtful_pools + wishes.has_customer +
+            wishes.needs_effects >
         1)
         return options_end(&option_set, OPTIONS_BAD,
                            "choose one of --fast-blocks, --devices, --store, --rest, --main-rules, "
-                           "--narrow-line, --doubtful-pools and --effects");
+                           "--narrow-line, --doubtful-pools, --customer and --effects");
     uint64_t cores = (uint64_t)sysconf(_SC_NPROCESSORS_ONLN);
     if (wishes.jobs == 0)
         wishes.jobs = cores < JOBS_MAX ? cores : JOBS_MAX;

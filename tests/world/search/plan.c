@@ -650,6 +650,11 @@ static void draw_last(struct seeded *rng, struct plan *plan, const struct plan_o
         draw_doubtful_pools(rng, plan, sites);
     if (plan->has_main_rules && plan->coin == PLAN_LITECOIN)
         draw_stranger(rng, plan, sites);
+    if (origin->has_customer)
+        plan->events[PLAN_SLOT_CUSTOMER] =
+            (struct plan_event){.is_present = true,
+                                .kind = CUSTOMER_MINES,
+                                .lasts_ms = event_type(CUSTOMER_MINES)->lasts_max_ms};
 }
 
 // This draws nothing, so that the other stories stay as they are. But no cut leaves it out: check
@@ -683,7 +688,7 @@ struct plan plan_draw(struct plan_origin origin)
         plan.coin = PLAN_CASH;
     if (origin.has_real_devices || (plan.store == PLAN_STORE_OUTDATED && plan.coin == PLAN_CASH))
         plan.coin = PLAN_BITCOIN;
-    if (origin.has_main_rules && plan.coin == PLAN_CASH)
+    if ((origin.has_main_rules || origin.has_customer) && plan.coin == PLAN_CASH)
         plan.coin = PLAN_LITECOIN;
     plan.pool = PICK(&rng, pools);
     if (origin.has_narrow_line)
@@ -739,7 +744,8 @@ struct plan plan_draw(struct plan_origin origin)
 bool plan_serves_guests(const struct plan *plan, unsigned site)
 {
     for (const struct plan_event *at = plan->events; at < plan->events + PLAN_EVENTS_MAX; at++) {
-        bool has_newcomers = at->kind == POOL_GROWS || at->kind == POOL_PRUNES;
+        bool has_newcomers =
+            at->kind == POOL_GROWS || at->kind == POOL_PRUNES || at->kind == CUSTOMER_MINES;
         if (at->is_present &&
             (has_newcomers ? site == 0 : at->kind == GUESTS_IDLE && at->site == site))
             return true;

@@ -37,7 +37,8 @@ enum plan_slot {
     PLAN_SLOT_LOST_SHARES,
     PLAN_SLOT_STRANGER,
     PLAN_EVENTS_MAX,
-    PLAN_SLOT_CRAWL = PLAN_SLOT_LOST_SHARES // Litecoin has no real devices
+    PLAN_SLOT_CUSTOMER = PLAN_SLOT_STRANGER, // no story has both
+    PLAN_SLOT_CRAWL = PLAN_SLOT_LOST_SHARES  // Litecoin has no real devices
 };
 
 enum plan_coin { PLAN_BITCOIN, PLAN_LITECOIN, PLAN_CASH };
@@ -62,6 +63,7 @@ struct plan_origin {
     bool has_main_rules;     // see main_rules.h
     bool has_narrow_line;    // in a private pool
     bool has_doubtful_pools; // a fall-back pool may not pay every device
+    bool has_customer;       // see customer.h
     enum plan_store store;
 };
 
@@ -157,6 +159,7 @@ enum plan_event_kind {
     FALL_BACK_REFUSES_DOGECOIN,
     LINE_IS_NARROW,
     STRANGER_NAMES_ADDRESS,
+    CUSTOMER_MINES,
     PLAN_EVENT_KINDS
 };
 

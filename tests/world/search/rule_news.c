@@ -52,6 +52,11 @@ static int64_t paid_to_site(const struct stage *stage, const struct site *site, 
             sats += coin_daemon_paid_by(site->daemons[coin], block,
                                         judge_address(&stage->devices[i], coin));
     }
+    // The fee is income of the owner; what its customer earns is not.
+    const struct rig *fee = stage->customer.operator;
+    if (fee != nullptr && site->number == 0)
+        sats += coin_daemon_paid_by(site->daemons[coin], block,
+                                    coin == COIN_AUX ? rig_aux_address(fee) : rig_address(fee));
     // tax-files.md, "Dogecoin addresses": a stranger counts until the node has an own share.
     const struct device *victim = stage->stranger.victim;
     if (coin == COIN_AUX && victim != nullptr && victim->site == site &&
