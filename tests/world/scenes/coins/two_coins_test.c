@@ -83,7 +83,11 @@ WORLD_TEST(address_learns_why_a_block_of_the_auxiliary_chain_did_not_pay_it)
     struct scene scene = scene_prepare_merged(world);
     coin_daemon_mine(scene.daemon, 10);
     coin_daemon_mine(scene.aux_daemon, 10);
+    shoal_configure(scene.node, "stratum-public = 1");
     scene_start(&scene);
+    struct rig *guest = // the node saves no figures for it
+        rig_new(scene.node, &(struct rig_options){.name = "cho", .port = SHOAL_PEER_PORT});
+    assert_true(rig_connect(guest));
     // Ana's second miner has another auxiliary address.
     struct rig *second =
         rig_new(scene.node, &(struct rig_options){.name = "ana.two", .aux_name = "other"});
@@ -91,6 +95,7 @@ WORLD_TEST(address_learns_why_a_block_of_the_auxiliary_chain_did_not_pay_it)
     world_until(world, rig_has_job(second), SECOND);
     mine_both(&scene, 2);
     rig_submit(second, SHARE_LINK);
+    rig_submit(guest, SHARE_LINK);
     mine_both(&scene, 8);
     struct rig *late = rig_start(scene.node, "ben");
     rig_submit(late, SHARE_AUX_BLOCK);

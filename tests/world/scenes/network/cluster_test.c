@@ -135,8 +135,10 @@ WORLD_TEST(members_report_the_same_pool_hashrate_after_one_was_off)
     cluster_revive(&cluster, 1);
     cluster_await_agreement(&cluster, 5 * MINUTE);
     for (int minute = 0; minute < 4; minute++) {
+        for (int i = 0; i < 200; i++) // only the first node knows this work
+            rig_submit(cluster.rigs[0], SHARE_PLAIN);
         rig_submit(cluster.rigs[0], SHARE_LINK);
-        world_advance(world, MINUTE);
+        world_advance(world, 40 * SECOND);
         double rate = number_at(shoal_ask(cluster.nodes[0], "status"), "pool_hashrate");
         assert_true(rate > 0);
         assert_true(fabs(number_at(shoal_ask(cluster.nodes[1], "status"), "pool_hashrate") / rate -
