@@ -482,16 +482,18 @@ void device_note_working(const struct channel *channel)
 }
 
 // A corrected login has another name, so host and user agent identify the miner, as for its alert.
-// Another such miner is listed again at its next attempt.
+// A miner with the wrong protocol has sent no user agent, so its host must do. Another such miner
+// is listed again at its next attempt.
 void device_note_login(const struct channel *channel)
 {
     const struct session *session = channel->session;
     struct refused_ring *ring = &session_entrance(channel->session)->refused;
     for (size_t i = 0; i < ring->order.count && !channel->is_authorized; i++) {
         struct refused_entry *entry = &ring->entries[i];
+        const char *agent = entry->device.user_agent;
         entry->is_settled |= entry->is_of_login &&
                              is_same_host(entry->device.address, session->peer.text) &&
-                             strcmp(entry->device.user_agent, session->user_agent) == 0;
+                             (agent[0] == '\0' || strcmp(agent, session->user_agent) == 0);
     }
 }
 

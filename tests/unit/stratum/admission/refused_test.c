@@ -145,12 +145,15 @@ UNIT_TEST(other_protocols_are_named_and_ban_nobody)
             rig_send_bytes(rig, rig_connect(rig, SITE), hellos[i].bytes, hellos[i].size);
         assert_non_null(strstr(logged.text, hellos[i].advice));
         assert_int_equal(test_log_count(&logged, ""), 1);
+        // Wrong settings of miners are listed until they are corrected; browsers and scanners are
+        // never listed.
+        bool is_setting = i != 1 && i != 2;
+        assert_int_equal(list_of(rig).count, is_setting);
+        assert_true(!is_setting || strstr(list_of(rig).newest.reason, hellos[i].advice) != nullptr);
         assert_true(is_let_in(rig, RIG_ADDRESS, 1));
+        assert_int_equal(list_of(rig).count, 0);
     }
     assert_int_equal(rig_totals(rig).bans, 0);
-    // Wrong settings of miners are listed; browsers and scanners are not.
-    assert_int_equal(list_of(rig).count, 3);
-    assert_string_equal(list_of(rig).newest.kind, "miner for another coin");
     rig_free(rig);
 }
 
