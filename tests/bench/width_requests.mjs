@@ -51,7 +51,7 @@ const COMMANDS = {
     address: ['{address}'],
     workers: ['', '{worker}'],
     payouts: ['', '{address}', '{address} --csv', '--csv', '--csv --all'],
-    statement: ['{address} --sum 1', '{address} --sum 1 --csv', '{address} --since 2020'],
+    statement: ['{address} --sum 1', '{address} --sum 1 --csv', '{address} --from 2020'],
     events: ['', '--json'],
     block: ['{block}'],
     evidence: ['{block}'],

@@ -8,8 +8,7 @@
 #include "node/base/collections/sorted.h"
 #include "node/base/memory.h"
 
-#define PAGES_AT_ONCE 2 // a home with merged mining gets its answer in one turn
-#define PAYEES_MAX    100
+#define PAYEES_MAX 100
 
 struct own_payee {
     enum coin coin;
@@ -421,9 +420,14 @@ static void put_own_payments(const struct document_sources *sources, struct docu
         return;
     }
     struct own_page *page = find_page(sources, call);
-    for (size_t i = 0;
-         i < PAGES_AT_ONCE && call->status == 200 && page->walk.coin < COINS_RECORDED_MAX; i++)
-        read_page(sources, call, page);
+    // A turn reads one page of a coin. A home with merged mining gets its answer in one turn.
+    for (size_t i = 0; i < COINS_COUNT && call->status == 200; i++) {
+        const enum coin coin = page->walk.coin;
+        if (coin < COINS_RECORDED_MAX)
+            read_page(sources, call, page);
+        if (page->walk.coin == coin)
+            break;
+    }
     if (call->status == 200 && document_stepped(call, page->walk.coin == COINS_RECORDED_MAX))
         find_notes(sources, call, page);
     if (call->status == 200)
