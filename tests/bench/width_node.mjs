@@ -20,6 +20,7 @@ const CHANNELS = 50; // of a connection
 const ADDRESSES_HERE = 0.4; // of the pool's, because a node lists at most 4096
 const NO_CREDIT = 1n << 253n; // a higher hash is no grain
 const LAST_YEAR = new Date(Date.now() - 365 * 86400e3).toISOString().slice(0, 10);
+const PAID_UNTIL_S = Math.floor(Date.now() / 1000) - 30 * 86400; // statements reach back 3 years
 const LONG_S = 300;
 const IDLE = { forMs: 500, cpuMs: 10 };
 const TURN_OFFSET = 8; // of longest_turn_ns in life_probe.h
@@ -38,7 +39,7 @@ export async function growPool(bin, { links, addresses, payments }) {
     const coin = await output(join(bin, '../tests/bench/grow_pool'),
                               [place, '--links', links, '--addresses', addresses]);
     await output(join(BIN, '../tests/add_payments'),
-                 [join(place, 'chain'), LARGEST.script, payments, addresses]);
+                 [join(place, 'chain'), LARGEST.script, payments, addresses, PAID_UNTIL_S]);
     return { place, coinFlags: coin.split(' ').slice(3) }; // those after --data
 }
 

@@ -1,15 +1,14 @@
 // Adds payments to the store of a stopped node, a quarter of an hour apart, for tests that need a
 // large tax file. The store keeps its schema, so that an earlier release can still open its own.
 //
-// add_payments STORE SCRIPT_IN_HEX COUNT [OTHERS]
+// add_payments STORE SCRIPT_IN_HEX COUNT [OTHERS END]
 // With OTHERS, each block has a txid, and also pays three of that many other addresses in turn. The
-// payments then end a month ago, so that a statement of the last three years can cover them.
+// last block then has the Unix time END.
 #include <limits.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include "node/base/encoding/hex.h"
 #include "node/books/payments/coinbases.h"
 #include "sharechain/store/store.h"
@@ -17,7 +16,6 @@
 
 #define BEGIN_S     1600000000
 #define STEP_S      900
-#define MONTH_S     (30 * 86400)
 #define SETTLE_MS   60000
 #define AMOUNT_SATS 1000000
 #define OUTPUTS     4
@@ -59,7 +57,7 @@ static bool add_block(struct store *store, uint32_t begin_s, uint32_t height, st
 int main(int argc, char **argv)
 {
     struct script script = {.size = 0};
-    if (argc < 4 || argc > 5 || strlen(argv[2]) > 2 * SCRIPT_SIZE_MAX)
+    if ((argc != 4 && argc != 6) || strlen(argv[2]) > 2 * SCRIPT_SIZE_MAX)
         return 2;
     script.size = (uint8_t)(strlen(argv[2]) / 2);
     if (!hex_decode(argv[2], strlen(argv[2]), script.bytes, script.size))
@@ -69,10 +67,10 @@ int main(int argc, char **argv)
     if (!store_close(store))
         return 1;
     store = open_store(argv[1], schema);
-    const uint32_t others = argc == 5 ? (uint32_t)strtoul(argv[4], nullptr, 10) : 0;
+    const uint32_t others = argc == 6 ? (uint32_t)strtoul(argv[4], nullptr, 10) : 0;
     const uint32_t count = (uint32_t)strtoul(argv[3], nullptr, 10);
     const uint32_t begin_s =
-        others == 0 ? BEGIN_S : (uint32_t)time(nullptr) - MONTH_S - STEP_S * count;
+        argc == 4 ? BEGIN_S : (uint32_t)strtoul(argv[5], nullptr, 10) - STEP_S * count;
     for (uint32_t i = 1; i <= count; i++) {
         if (!add_block(store, begin_s, i, script, others))
             return 1;
