@@ -45,6 +45,7 @@ struct own_breakdowns {
     struct hash_set listed; // ids of blocks, since repeat_at was set
     struct mono_time round_at, repeat_at;
     uint32_t root_height; // at the last round
+    struct hash256 tip;   // likewise
     struct breakdown_round round;
     struct newest_block newest[COINS_COUNT][NEWEST_MAX];
 };
@@ -104,27 +105,24 @@ static void add_miner(void *list, const struct miner_view *miner)
         add_script(list, &miner->payout);
 }
 
-// The ledger keeps all finds, but blocks from long before the oldest link have no share any more.
-// Only a mature block has a time that can be trusted.
-static size_t first_with_share(const struct own_breakdowns *book, struct ledger_list blocks)
+// The blocks above the newest one that is mature and dated before `since_s`. The time of any other
+// block may be false.
+static struct ledger_list blocks_since(const struct ledger *ledger, enum coin coin, int64_t since_s)
 {
-    struct link_view root;
-    size_t first = blocks.count;
-    if (!sharechain_link_at(book->chain, book->root_height, &root))
-        return 0;
-    for (; first > 0; first--) {
-        const struct ledger_block *block = blocks.items[first - 1];
-        if (block->state == BLOCK_MATURE && (int64_t)block->time + MARGIN_S < root.time)
-            break;
+    const struct ledger_list blocks = ledger_blocks(ledger, coin);
+    for (size_t i = blocks.count; i > 0; i--) {
+        const struct ledger_block *block = blocks.items[i - 1];
+        if (block->state == BLOCK_MATURE && block->time < since_s)
+            return ledger_blocks_above(ledger, coin, block->height);
     }
-    return first;
+    return blocks;
 }
 
 // An auxiliary block of another node waits for the daemon, because any share can claim one.
 static void list_due(struct own_breakdowns *book, struct ledger_list blocks)
 {
     struct breakdown_round *round = &book->round;
-    for (size_t i = first_with_share(book, blocks); i < blocks.count; i++) {
+    for (size_t i = 0; i < blocks.count; i++) {
         const struct ledger_block *block = blocks.items[i];
         if (!(ledger_is_pool_block(block) || block_is_found_here(block)) ||
             hash_set_has(&book->listed, &block->id) ||
@@ -143,13 +141,23 @@ static void begin_round(struct own_breakdowns *book, const struct ledger *ledger
     if (!mono_is_due(book->round_at, now) && root_height == book->root_height)
         return;
     book->round_at = mono_after(now.mono, ROUND_MS);
+    const struct hash256 tip = sharechain_tip(book->chain).id;
+    // The ledger keeps all finds, but those from long before the root have no share any more. Other
+    // mature blocks are read only after a change of the share-chain.
+    struct link_view root;
+    int64_t since_s = INT64_MAX;
+    if (root_height != book->root_height || !hash_equal(&tip, &book->tip) ||
+        mono_is_due(book->repeat_at, now))
+        since_s =
+            sharechain_link_at(book->chain, root_height, &root) ? (int64_t)root.time - MARGIN_S : 0;
     book->root_height = root_height;
+    book->tip = tip;
     if (mono_is_due(book->repeat_at, now)) {
         book->repeat_at = mono_after(now.mono, REPEAT_MS);
         hash_set_empty(&book->listed);
     }
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
-        list_due(book, ledger_blocks(ledger, coin));
+        list_due(book, blocks_since(ledger, coin, since_s));
     if (book->round.count > 0)
         miner_book_each(book->miners, now, add_miner, &book->round.own[COIN_OWN]);
     sort_scripts(&book->round.own[COIN_OWN]);
