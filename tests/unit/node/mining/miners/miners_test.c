@@ -356,19 +356,25 @@ UNIT_TEST(certificate_for_miners_is_made_once, set_up, tear_down)
 #define BAD_HELLO "\x16\x03\x01\xff\xff\x01 is no hello"
 
 // The next `count` handshakes occupy their threads until the test lets them go.
-static struct {
+struct held_handshakes {
     atomic_int count;
     sem_t has_begun, may_end;
     struct net_loop *loop;
-} held;
+};
+
+static struct held_handshakes *held(void)
+{
+    static struct held_handshakes handshakes;
+    return &handshakes;
+}
 
 typeof(gnutls_handshake) __real_gnutls_handshake, __wrap_gnutls_handshake;
 int __wrap_gnutls_handshake(gnutls_session_t session)
 {
-    if (held.count > 0) {
-        held.count--;
-        sem_post(&held.has_begun);
-        sem_wait(&held.may_end);
+    if (held()->count > 0) {
+        held()->count--;
+        sem_post(&held()->has_begun);
+        sem_wait(&held()->may_end);
     }
     return __real_gnutls_handshake(session);
 }
@@ -377,11 +383,11 @@ typeof(tls_stream_begin) __real_tls_stream_begin, __wrap_tls_stream_begin;
 bool __wrap_tls_stream_begin(struct tls_server *server, struct tls_identity *identity,
                              struct net_connection *connection, const uint8_t *data, size_t size)
 {
-    bool will_hold = held.count > 0;
+    bool will_hold = held()->count > 0;
     assert_true(__real_tls_stream_begin(server, identity, connection, data, size));
     if (will_hold) {
-        sem_wait(&held.has_begun);
-        net_loop_stop(held.loop);
+        sem_wait(&held()->has_begun);
+        net_loop_stop(held()->loop);
     }
     return true;
 }
@@ -401,10 +407,10 @@ UNIT_TEST(tls_handshakes_of_customers_never_delay_those_of_the_owner, set_up, te
     miners_close_listeners(miners);
     assert_true(miners_listen(miners, &error));
     miners->tls = miners_tls_new(node->loop, node->core.log, config);
-    sem_init(&held.has_begun, 0, 0);
-    sem_init(&held.may_end, 0, 0);
-    held.loop = node->loop;
-    held.count = TLS_THREADS;
+    sem_init(&held()->has_begun, 0, 0);
+    sem_init(&held()->may_end, 0, 0);
+    held()->loop = node->loop;
+    held()->count = TLS_THREADS;
     test->words = BAD_HELLO;
     for (size_t i = 0; i < TLS_THREADS; i++) {
         assert_non_null(
@@ -418,7 +424,7 @@ UNIT_TEST(tls_handshakes_of_customers_never_delay_those_of_the_owner, set_up, te
     assert_int_equal(test->heard.data[0], 0x15); // the alert that ends its handshake
 
     for (size_t i = 0; i < TLS_THREADS; i++) {
-        sem_post(&held.may_end);
+        sem_post(&held()->may_end);
         net_loop_run(node->loop);
     }
 }
