@@ -12,7 +12,7 @@
 // A check of node/config/check.h.
 typedef bool config_check(const char *value, struct error *wrong);
 
-// Lets invalid receivers pass if earlier releases accepted them. check_receivers in config.c
+// Lets invalid receivers pass if earlier releases accepted them. check_receivers in cross_check.c
 // decides about these later.
 static bool check_receiver(const char *value, struct error *wrong)
 {

@@ -48,6 +48,15 @@ bool config_keep_proxy(struct config_reader *reader, const char *setup_path);
 // After all layers, switches off the keys that a proxy excludes. Always true.
 bool config_apply_proxy(struct config_reader *reader);
 
+// currencies.c: notes the currency that the price of this row names.
+void config_take_currency(struct config_reader *reader, const struct config_row *row,
+                          const char *price);
+// Warns if two keys name different currencies. Always true.
+bool config_warn_of_currencies(struct config_reader *reader);
+
+// cross_check.c: checks the keys against each other, after all layers. False with *error.
+bool config_cross_check(struct config_reader *reader);
+
 // onion.c: after the invitation, warns of onion addresses without a proxy. Always true.
 bool config_warn_of_onions(struct config_reader *reader);
 

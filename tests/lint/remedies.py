@@ -53,14 +53,10 @@ DESCRIPTION = re.compile(r"\.(?:doc|summary|meaning) =\s*$")
 # Single messages that keep their key or command, by file and beginning.
 EXEMPT = {
     # They are about the command line, or name the flag or file that overrides the field.
-    "node/config/config.c": [
-        '"%.80s" is not a flag',
-        "data: missing",
-        "Every setting can",
-        " of the data directory",
-        "; set %s in",
-        "%s: missing; TLS needs",
-    ],
+    "node/config/config.c": ['"%.80s" is not a flag', "data: missing"],
+    "node/config/cross_check.c": ["%s: missing; TLS needs"],
+    "node/config/keys.c": ["; set %s in"],
+    "node/config/output.c": ["Every setting can", " of the data directory"],
     "node/io/pool/earlier.c": ["set %s%s, remove", "leave-pool = "],
     # They end the start, so no page shows them.
     "node/api/accounts/access_file.c": ["accounts: "],
