@@ -1,5 +1,5 @@
 // Changes the data file of an LMDB store: it opens or creates the file, commits puts, and does the
-// chores between commits (sweep, compaction, rescue). lmdb_committer.c describes their states.
+// chores between commits (sweep, compaction, rescue). lmdb_committer_state.h describes them.
 //
 // It has no thread and no timer: lmdb_writer.c decides when to call it. Every call that may change
 // the file ends by publishing the result to the readers (lmdb_view.h). Results are as in

@@ -1,6 +1,6 @@
 // The store's calls of the LMDB library, which only writes: lmdb_format.h does all reading. This
 // file chooses LMDB's flags, creates the tables, and appends the checksum to each value. It does
-// not check the file; lmdb_committer.c does that before each call.
+// not check the file; lmdb_file.c does that before each call.
 //
 // A result is 0, an errno, or one of LMDB's negative error numbers.
 #ifndef SHOAL_SHARECHAIN_STORE_LMDB_LIBRARY_H
