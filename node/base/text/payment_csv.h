@@ -1,5 +1,5 @@
 // Payments as a CSV file, for tax records. It collects rows and notes, and then sorts, prices and
-// writes them. All rows come from node/api/documents/payments_file.c. The command `shoal payouts
+// writes them. All rows come from node/api/documents/file_rows.c. The command `shoal payouts
 // --csv` fetches them page by page and adds the prices itself. Both a price table and the file of a
 // whole pool are too large for one request.
 #ifndef SHOAL_NODE_BASE_TEXT_PAYMENT_CSV_H
