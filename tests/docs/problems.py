@@ -17,6 +17,6 @@ def markdown() -> str:
     lines = ["| code | title | in `/healthz` |", "|---|---|---|"]
     for code, title, rest in rows():
         codes = "`, `".join(dict.fromkeys([code, *re.findall(r'aux_code = "(\w+)"', rest)]))
-        is_listed = "HEALTH_OMITS" not in rest
+        is_listed = re.search(r"HEALTH_(LISTS|FAILS)", rest)
         lines.append(f"| `{codes}` | {title} | {'yes' if is_listed else 'no'} |")
     return "\n".join(lines) + "\n"

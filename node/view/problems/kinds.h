@@ -106,10 +106,11 @@ enum problem_cost {
     COST_DIRECT, // it is about a miner or a block
 };
 
-// How /healthz treats a problem. Scripts rely on its list of codes, so each new kind is omitted.
+// How /healthz treats a problem. Scripts rely on its list of codes, so a new kind keeps the
+// default, HEALTH_OMITS.
 enum problem_health {
-    HEALTH_LISTS,
     HEALTH_OMITS,
+    HEALTH_LISTS,
     HEALTH_FAILS,          // lists it, and fails while miners work on the templates of its daemon
     HEALTH_FAILS_IF_STILL, // the same, once that daemon is still (chain_behind.h)
 };

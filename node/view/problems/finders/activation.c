@@ -82,7 +82,7 @@ static enum finding find_coin_upgrade(struct problem_search *search)
 
 PROBLEM_ROW(coin_upgrade, "The coin's upgrade may differ",
             "The warning about the coin's upgrade has ended", SUBJECT_OWN,
-            .find = find_coin_upgrade, .action = READ_UPGRADE);
+            .find = find_coin_upgrade, .action = READ_UPGRADE, .health = HEALTH_LISTS);
 
 // Neither a daemon nor a few peers reveal rules that have changed but kept their date. This is a
 // kind of its own, because an open PROBLEM_COIN_UPGRADE would not be notified again for real
@@ -105,5 +105,4 @@ static enum finding find_update_reminder(struct problem_search *search)
 
 PROBLEM_ROW(update_reminder, "Check for a newer shoal", "The reminder to update has ended",
             SUBJECT_OWN, .find = find_update_reminder,
-            .action = READ("#/manual/coins?at=what-to-update"), .health = HEALTH_OMITS,
-            .is_notice = true);
+            .action = READ("#/manual/coins?at=what-to-update"), .is_notice = true);

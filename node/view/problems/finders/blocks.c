@@ -64,7 +64,7 @@ static enum finding find_rejected(struct problem_search *search)
 PROBLEM_ROW(block_rejected, "A found block was rejected",
             "A day has passed without a rejected block", SUBJECT_OWN, .find = find_rejected,
             .cost = COST_DIRECT, .action = SHOW_BLOCKS, .aux_code = "aux_block_rejected",
-            .list = LIST_OF_BLOCKS);
+            .list = LIST_OF_BLOCKS, .health = HEALTH_LISTS);
 
 static bool is_handed(const struct ledger_block *block)
 {
@@ -147,4 +147,4 @@ static enum finding find_lost(struct problem_search *search)
 
 PROBLEM_ROW(block_lost, "A found block is missing", "No block of the last day is lost by a fault",
             SUBJECT_OWN, .find = find_lost, .cost = COST_DIRECT, .action = SHOW_BLOCKS,
-            .aux_code = "aux_block_lost", .list = LIST_OF_BLOCKS);
+            .aux_code = "aux_block_lost", .list = LIST_OF_BLOCKS, .health = HEALTH_LISTS);

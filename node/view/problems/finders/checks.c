@@ -44,7 +44,7 @@ PROBLEM_ROW(work_refused, "Your full node refuses the work",
             "The full node accepts the blocks of this node again", SUBJECT_SOURCE,
             .find = find_refused_work, .cost = COST_WORK, .aux_code = "aux_work_refused",
             .list = LIST_OF_BLOCKS, .is_failed_daemon = true,
-            .action = READ("#/manual/messages?at=refused-blocks"));
+            .action = READ("#/manual/messages?at=refused-blocks"), .health = HEALTH_LISTS);
 
 // If a daemon refuses the node's own test block, which has no user, the work stops. This finder
 // reports the exception: another daemon has taken over.
@@ -66,7 +66,7 @@ static enum finding find_refusing_daemon(struct problem_search *search)
 
 PROBLEM_ROW(daemon_refuses, "A test block was refused", "The self-check passes again", SUBJECT_OWN,
             .find = find_refusing_daemon, .action = CHECK_DAEMON, .aux_code = "aux_daemon_refuses",
-            .aux_action = CHECK_AUX_DAEMON, .list = LIST_OF_BLOCKS);
+            .aux_action = CHECK_AUX_DAEMON, .list = LIST_OF_BLOCKS, .health = HEALTH_LISTS);
 
 // The user name is ADDRESS.WORKER, or an address alone.
 static const char *worker_or_address(const char *user)
@@ -98,4 +98,4 @@ static enum finding find_refused_share(struct problem_search *search)
 
 PROBLEM_ROW(share_refused, "A miner makes invalid blocks", "The self-check passes again",
             SUBJECT_OWN, .find = find_refused_share, .action = SHOW_WORKERS,
-            .aux_code = "aux_share_refused", .list = LIST_OF_BLOCKS);
+            .aux_code = "aux_share_refused", .list = LIST_OF_BLOCKS, .health = HEALTH_LISTS);

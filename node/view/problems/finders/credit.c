@@ -54,7 +54,7 @@ static enum finding find_lost_credit(struct problem_search *search)
 
 PROBLEM_ROW(not_credited, "The pool is dropping your work",
             "The warning about dropped work has ended", SUBJECT_CREDIT, .find = find_lost_credit,
-            .action = READ_CREDIT, .health = HEALTH_OMITS);
+            .action = READ_CREDIT);
 
 static enum finding find_lost_guest_credit(struct problem_search *search)
 {
@@ -71,4 +71,4 @@ static enum finding find_lost_guest_credit(struct problem_search *search)
 
 PROBLEM_ROW(guests_not_credited, "The pool drops guests' work",
             "The warning about the guests' work has ended", SUBJECT_OWN,
-            .find = find_lost_guest_credit, .action = READ_CREDIT, .health = HEALTH_OMITS);
+            .find = find_lost_guest_credit, .action = READ_CREDIT);

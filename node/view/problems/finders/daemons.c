@@ -146,7 +146,8 @@ static enum finding find_no_daemon(struct problem_search *search)
 
 PROBLEM_ROW(daemon, "Your full node is not working", "The problem with the full node is over",
             SUBJECT_SOURCE, .find = find_no_daemon, .cost = COST_WORK, .action = CHECK_DAEMON,
-            .aux_code = "aux_daemon", .aux_action = CHECK_AUX_DAEMON, .is_failed_daemon = true);
+            .aux_code = "aux_daemon", .aux_action = CHECK_AUX_DAEMON, .is_failed_daemon = true,
+            .health = HEALTH_LISTS);
 
 static enum finding find_headers(struct problem_search *search)
 {
@@ -164,7 +165,7 @@ static enum finding find_headers(struct problem_search *search)
 }
 
 PROBLEM_ROW(headers, "Fetching block headers", "The node has all block headers", SUBJECT_SOURCE,
-            .find = find_headers);
+            .find = find_headers, .health = HEALTH_LISTS);
 
 // A slow daemon that another one has replaced does not affect miners. Both coins share one code, so
 // only one is reported.
@@ -189,7 +190,7 @@ static enum finding find_slow_daemon(struct problem_search *search)
 
 PROBLEM_ROW(daemon_slow, "Your full node is slow", "The full node is fast enough again",
             SUBJECT_SOURCE, .find = find_slow_daemon, .cost = COST_WORK, .action = CHECK_DAEMON,
-            .aux_code = "daemon_slow");
+            .aux_code = "daemon_slow", .health = HEALTH_LISTS);
 
 // A spare that stays down must not keep a problem open: that would hide the next one of its kind.
 bool problem_awaits_daemons(const struct problem_search *search)
@@ -219,9 +220,9 @@ static enum finding find_report(struct problem_search *search)
 }
 
 PROBLEM_ROW(daemon_version, "A full node is too old", "The full nodes are recent enough",
-            SUBJECT_OWN, .find = find_report, .action = CHECK_DAEMON);
+            SUBJECT_OWN, .find = find_report, .action = CHECK_DAEMON, .health = HEALTH_LISTS);
 PROBLEM_ROW(daemon_warning, "A full node reports a warning", "The full nodes report no warning",
-            SUBJECT_OWN, .find = find_report, .action = CHECK_DAEMON);
+            SUBJECT_OWN, .find = find_report, .action = CHECK_DAEMON, .health = HEALTH_LISTS);
 
 static enum finding find_large_templates(struct problem_search *search)
 {
@@ -234,4 +235,5 @@ static enum finding find_large_templates(struct problem_search *search)
 
 PROBLEM_ROW(template_size, "Block templates are too large", "Block templates fit again",
             SUBJECT_OWN, .find = find_large_templates,
-            .action = READ("#/manual/full-nodes?at=settings-of-the-full-node"));
+            .action = READ("#/manual/full-nodes?at=settings-of-the-full-node"),
+            .health = HEALTH_LISTS);

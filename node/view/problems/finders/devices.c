@@ -97,8 +97,10 @@ static enum finding find(struct problem_search *search)
 
 PROBLEM_ROW(device_fails, "A miner fails on this pool's jobs",
             "No miner has failed on a long coinbase lately", SUBJECT_OWN, .find = find,
-            .cost = COST_DIRECT, .action = SHOW_WORKERS, .list = LIST_OF_DEVICES);
+            .cost = COST_DIRECT, .action = SHOW_WORKERS, .list = LIST_OF_DEVICES,
+            .health = HEALTH_LISTS);
 
 PROBLEM_ROW(device_limit, "Jobs may be too large for a miner",
             "No miner is kept out by its coinbase limit", SUBJECT_OWN, .find = find,
-            .cost = COST_DIRECT, .action = SHOW_WORKERS, .list = LIST_OF_DEVICES);
+            .cost = COST_DIRECT, .action = SHOW_WORKERS, .list = LIST_OF_DEVICES,
+            .health = HEALTH_LISTS);

@@ -37,7 +37,7 @@ static enum finding find(struct problem_search *search)
 
 PROBLEM_ROW(device_hot, "A miner is too hot", "No connected miner is above its temperature limit",
             SUBJECT_OWN, .find = find, .action = ACTION("Show the temperatures", "#/"),
-            .health = HEALTH_OMITS, .is_private = true);
+            .is_private = true);
 
 static enum finding find_locked(struct problem_search *search)
 {
@@ -63,4 +63,4 @@ static enum finding find_locked(struct problem_search *search)
 
 PROBLEM_ROW(device_locked, "A miner refuses power readings",
             "No miner has demanded a password for its readings lately", SUBJECT_OWN,
-            .find = find_locked, .action = SHOW_WORKERS, .health = HEALTH_OMITS, .is_notice = true);
+            .find = find_locked, .action = SHOW_WORKERS, .is_notice = true);

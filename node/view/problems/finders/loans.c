@@ -39,7 +39,7 @@ static enum finding find_no_lender(struct problem_search *search)
 
 PROBLEM_ROW(no_lender, "No peer lends work", "The node no longer seeks a lender", SUBJECT_SOURCE,
             .find = find_no_lender, .cost = COST_WORK, .action = ADD_DAEMON,
-            .aux_code = "aux_no_lender", .aux_action = ADD_AUX_DAEMON);
+            .aux_code = "aux_no_lender", .aux_action = ADD_AUX_DAEMON, .health = HEALTH_LISTS);
 
 // The loan for a lagging daemon comes and goes with each block. PROBLEM_DAEMON_LATE reports it.
 static bool borrows_steadily(const struct problem_search *search)
@@ -57,7 +57,7 @@ static enum finding find_borrowing(struct problem_search *search)
 
 PROBLEM_ROW(borrowing, "Mining through peers", "The node no longer borrows templates",
             SUBJECT_SOURCE, .find = find_borrowing, .aux_code = "aux_borrowing",
-            .aux_action = ADD_AUX_DAEMON, .is_notice = true);
+            .aux_action = ADD_AUX_DAEMON, .is_notice = true, .health = HEALTH_LISTS);
 
 // PROBLEM_BORROWING outlasts the change to empty blocks, and so does not notify it.
 static enum finding find_lost_lender(struct problem_search *search)
@@ -78,7 +78,7 @@ static enum finding find_lost_lender(struct problem_search *search)
 
 PROBLEM_ROW(lender_lost, "Your lender sends no work",
             "The node no longer waits for a trusted lender", SUBJECT_OWN, .find = find_lost_lender,
-            .action = READ("#/manual/messages?at=no-work-for-miners"));
+            .action = READ("#/manual/messages?at=no-work-for-miners"), .health = HEALTH_LISTS);
 
 static bool withholds_templates(const struct view *view, enum coin coin)
 {
@@ -106,4 +106,4 @@ static enum finding find_lending_off(struct problem_search *search)
 
 PROBLEM_ROW(lending_off, "A member needs your templates", "No member waits for this node to lend",
             SUBJECT_OWN, .find = find_lending_off,
-            .action = ACTION("Turn on lending", "#/settings/templates"));
+            .action = ACTION("Turn on lending", "#/settings/templates"), .health = HEALTH_LISTS);

@@ -56,8 +56,7 @@ static enum finding find_refused_logins(struct problem_search *search)
 }
 
 PROBLEM_ROW(login_refused, "A miner cannot log in", "No login has been refused lately", SUBJECT_OWN,
-            .find = find_refused_logins, .cost = COST_DIRECT, .action = SHOW_WORKERS,
-            .health = HEALTH_OMITS);
+            .find = find_refused_logins, .cost = COST_DIRECT, .action = SHOW_WORKERS);
 
 // Between two bans, a faulty miner may stay at its backup pool for a while.
 static enum finding find_ban(struct problem_search *search)
@@ -74,7 +73,7 @@ static enum finding find_ban(struct problem_search *search)
 }
 
 PROBLEM_ROW(miner_banned, "A miner is banned", "No miner has been banned lately", SUBJECT_OWN,
-            .find = find_ban, .cost = COST_DIRECT, .action = SHOW_WORKERS, .health = HEALTH_OMITS);
+            .find = find_ban, .cost = COST_DIRECT, .action = SHOW_WORKERS);
 
 static enum finding find_invalid_shares(struct problem_search *search)
 {
@@ -89,5 +88,4 @@ static enum finding find_invalid_shares(struct problem_search *search)
 
 PROBLEM_ROW(invalid_shares, "A miner sends only invalid shares",
             "No miner has sent only invalid shares lately", SUBJECT_OWN,
-            .find = find_invalid_shares, .cost = COST_DIRECT, .action = SHOW_WORKERS,
-            .health = HEALTH_OMITS);
+            .find = find_invalid_shares, .cost = COST_DIRECT, .action = SHOW_WORKERS);

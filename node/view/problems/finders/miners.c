@@ -57,7 +57,7 @@ static enum finding find_refused(struct problem_search *search)
 
 PROBLEM_ROW(miners_refused, "A limit keeps miners out", "The node has room for your miners again",
             SUBJECT_OWN, .find = find_refused, .cost = COST_DIRECT,
-            .action = READ("#/manual/large-sites"));
+            .action = READ("#/manual/large-sites"), .health = HEALTH_LISTS);
 
 static enum finding find_full_book(struct problem_search *search)
 {
@@ -71,7 +71,7 @@ static enum finding find_full_book(struct problem_search *search)
 }
 
 PROBLEM_ROW(workers, "Too many workers to list", "The node can list all workers again", SUBJECT_OWN,
-            .find = find_full_book, .action = SHOW_WORKERS);
+            .find = find_full_book, .action = SHOW_WORKERS, .health = HEALTH_LISTS);
 
 // A miner that is away may return with the same login.
 static enum finding find_no_aux_address(struct problem_search *search)
@@ -100,5 +100,4 @@ static enum finding find_no_aux_address(struct problem_search *search)
 }
 
 PROBLEM_ROW(no_aux_address, "A miner earns only one coin", "No miner lacks its second address",
-            SUBJECT_OWN, .find = find_no_aux_address, .cost = COST_DIRECT, .action = SHOW_WORKERS,
-            .health = HEALTH_OMITS);
+            SUBJECT_OWN, .find = find_no_aux_address, .cost = COST_DIRECT, .action = SHOW_WORKERS);

@@ -18,7 +18,7 @@ static enum finding find_stopping(struct problem_search *search)
 }
 
 PROBLEM_ROW(stopping, "The node is stopping", "The node runs again", SUBJECT_OPERATOR,
-            .find = find_stopping);
+            .find = find_stopping, .health = HEALTH_LISTS);
 
 static enum finding find_drained(struct problem_search *search)
 {
@@ -32,7 +32,7 @@ static enum finding find_drained(struct problem_search *search)
 }
 
 PROBLEM_ROW(drained, "Drained by the operator", "The node accepts miners again", SUBJECT_OPERATOR,
-            .find = find_drained, .action = OPEN_CONTROL);
+            .find = find_drained, .action = OPEN_CONTROL, .health = HEALTH_LISTS);
 
 static enum finding find_disk(struct problem_search *search)
 {
@@ -48,7 +48,8 @@ static enum finding find_disk(struct problem_search *search)
 
 PROBLEM_ROW(
     disk, "The disk cannot save data", "The disk works again", SUBJECT_DISK, .find = find_disk,
-    .action = READ("#/manual/messages?at=the-disk-of--is-full-the-disk-of--does-not-respond"));
+    .action = READ("#/manual/messages?at=the-disk-of--is-full-the-disk-of--does-not-respond"),
+    .health = HEALTH_LISTS);
 
 static enum finding find_repair(struct problem_search *search)
 {
@@ -70,7 +71,7 @@ static enum finding find_repair(struct problem_search *search)
 }
 
 PROBLEM_ROW(store_repaired, "The disk has damaged data", "A week has passed without damaged data",
-            SUBJECT_OWN, .find = find_repair, .action = OPEN_BACKUP, .health = HEALTH_OMITS);
+            SUBJECT_OWN, .find = find_repair, .action = OPEN_BACKUP);
 
 // It is urgent, because the node may not live until a later message.
 static enum finding find_crashes(struct problem_search *search)
@@ -84,7 +85,7 @@ static enum finding find_crashes(struct problem_search *search)
 }
 
 PROBLEM_ROW(crashes, "The node keeps crashing", "A day has passed without a crash", SUBJECT_OWN,
-            .find = find_crashes, .health = HEALTH_OMITS,
+            .find = find_crashes,
             .action = READ("#/manual/messages?at=previous-run-ended-unexpectedly"));
 
 // A clock that is wrong enough to stop the work is the likely cause of failing daemons. A smaller
@@ -108,7 +109,7 @@ static enum finding find_clock(struct problem_search *search)
 }
 
 PROBLEM_ROW(clock, "The clock is wrong", "The clock is right again", SUBJECT_CLOCK,
-            .find = find_clock, .action = READ_CLOCK);
+            .find = find_clock, .action = READ_CLOCK, .health = HEALTH_LISTS);
 
 // One peer cannot prove which clock is wrong. In a public pool it is a stranger, and is ignored.
 static enum finding find_clocks_differ(struct problem_search *search)
@@ -126,7 +127,7 @@ static enum finding find_clocks_differ(struct problem_search *search)
 }
 
 PROBLEM_ROW(clocks_differ, "The members' clocks differ", "The members' clocks agree again",
-            SUBJECT_OWN, .find = find_clocks_differ, .health = HEALTH_OMITS, .action = READ_CLOCK);
+            SUBJECT_OWN, .find = find_clocks_differ, .action = READ_CLOCK);
 
 static struct view_certificate certificate_of(const struct problem_search *search)
 {
@@ -160,7 +161,8 @@ static enum finding find_certificate(struct problem_search *search)
 }
 
 PROBLEM_ROW(certificate, "Renew the V2 certificate", "The certificate for Stratum V2 is current",
-            SUBJECT_OWN, .find = find_certificate, .cost = COST_DIRECT, .action = READ_AUTHORITY);
+            SUBJECT_OWN, .find = find_certificate, .cost = COST_DIRECT, .action = READ_AUTHORITY,
+            .health = HEALTH_LISTS);
 
 static enum finding find_v2_files(struct problem_search *search)
 {
@@ -174,7 +176,7 @@ static enum finding find_v2_files(struct problem_search *search)
 
 PROBLEM_ROW(certificate_files, "The V2 keys are unusable",
             "The files for Stratum V2 are usable again", SUBJECT_OWN, .find = find_v2_files,
-            .action = OPEN_CONTROL);
+            .action = OPEN_CONTROL, .health = HEALTH_LISTS);
 
 // The advice is to delete the file, not to move it offline. It may hold an earlier key, and would
 // then overwrite the key that has signed the certificate.
@@ -193,9 +195,10 @@ static enum finding find_authority_key(struct problem_search *search)
 
 PROBLEM_ROW(authority_key, "The authority key is still here",
             "The node has no unused authority key", SUBJECT_OWN, .find = find_authority_key,
-            .action = READ_AUTHORITY);
+            .action = READ_AUTHORITY, .health = HEALTH_LISTS);
 
 // Only node/notify finds this one.
 PROBLEM_ROW(notify, "Notifications do not arrive", "Notifications arrive again", SUBJECT_OWN,
             .find = nullptr,
-            .action = ACTION("Change the notifications", "#/settings/notifications"));
+            .action = ACTION("Change the notifications", "#/settings/notifications"),
+            .health = HEALTH_LISTS);

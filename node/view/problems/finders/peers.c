@@ -16,7 +16,7 @@ static enum finding find_twin(struct problem_search *search)
 
 PROBLEM_ROW(identity, "A copy of this node is running",
             "This node has its identity to itself again", SUBJECT_PEERS, .find = find_twin,
-            .action = OPEN_BACKUP);
+            .action = OPEN_BACKUP, .health = HEALTH_LISTS);
 
 // Tells where the miners work if the node stays synced without peers. Other problems tell that in
 // the remaining cases.
@@ -75,7 +75,7 @@ static enum finding find_network(struct problem_search *search)
 }
 
 PROBLEM_ROW(network, "No other node is connected", "The wait for other nodes is over",
-            SUBJECT_PEERS, .find = find_network, .action = READ_ALONE);
+            SUBJECT_PEERS, .find = find_network, .action = READ_ALONE, .health = HEALTH_LISTS);
 
 // A node without a peer or a sync cannot tell whether shares would arrive.
 static enum finding find_apart(struct problem_search *search)
@@ -93,8 +93,7 @@ static enum finding find_apart(struct problem_search *search)
 PROBLEM_ROW(
     apart, "No peer has your share-chain", "A peer has your share-chain again", SUBJECT_PEERS,
     .find = find_apart,
-    .action = READ("#/manual/messages?at=peers-connect-but-none-has-the-share-chain-of-this-node"),
-    .health = HEALTH_OMITS);
+    .action = READ("#/manual/messages?at=peers-connect-but-none-has-the-share-chain-of-this-node"));
 
 static enum finding find_long_doubt(struct problem_search *search)
 {
@@ -113,8 +112,7 @@ static enum finding find_long_doubt(struct problem_search *search)
 
 PROBLEM_ROW(cut_off, "No peer on the internet for hours", "The wait for other nodes is over",
             SUBJECT_PEERS, .find = find_long_doubt,
-            .action = READ("#/manual/choice-of-work?at=a-lost-internet-connection"),
-            .health = HEALTH_OMITS);
+            .action = READ("#/manual/choice-of-work?at=a-lost-internet-connection"));
 
 static enum finding find_rule_change(struct problem_search *search)
 {
@@ -129,4 +127,4 @@ static enum finding find_rule_change(struct problem_search *search)
 
 PROBLEM_ROW(rule_change, "Update this node", "This node has the same rules as its peers",
             SUBJECT_OWN, .find = find_rule_change,
-            .action = READ("#/manual/joining?at=changes-of-rules"));
+            .action = READ("#/manual/joining?at=changes-of-rules"), .health = HEALTH_LISTS);

@@ -19,7 +19,7 @@ static enum finding find_proxy(struct problem_search *search)
 }
 
 PROBLEM_ROW(proxy, "The proxy is not usable", "The proxy works again", SUBJECT_PEERS,
-            .find = find_proxy, .cost = COST_WORK, .action = CHANGE_PROXY);
+            .find = find_proxy, .cost = COST_WORK, .action = CHANGE_PROXY, .health = HEALTH_LISTS);
 
 static enum finding find_lost_proxy(struct problem_search *search)
 {
@@ -51,4 +51,4 @@ static enum finding find_unused_proxy(struct problem_search *search)
 }
 
 PROBLEM_ROW(proxy_setting, "Proxy and settings differ", "The node follows its proxy setting again",
-            SUBJECT_OWN, .find = find_unused_proxy, .action = CHANGE_PROXY);
+            SUBJECT_OWN, .find = find_unused_proxy, .action = CHANGE_PROXY, .health = HEALTH_LISTS);

@@ -45,8 +45,7 @@ static enum finding find_old_tips(struct problem_search *search)
 }
 
 PROBLEM_ROW(old_tips, "New blocks look old", "New blocks have a current time again", SUBJECT_OWN,
-            .find = find_old_tips, .cost = COST_DIRECT, .health = HEALTH_OMITS,
-            .action = READ_CLOCK);
+            .find = find_old_tips, .cost = COST_DIRECT, .action = READ_CLOCK);
 
 // The daemon's `blocksonly` setting shortens the first sync, and does no harm until the daemon
 // makes templates.
@@ -75,5 +74,4 @@ static enum finding find_blocks_only(struct problem_search *search)
 
 PROBLEM_ROW(blocks_only, "Your blocks earn no fees", "The full node receives transactions again",
             SUBJECT_OWN, .find = find_blocks_only, .aux_code = "aux_blocks_only",
-            .health = HEALTH_OMITS,
             .action = READ("#/manual/full-nodes?at=settings-of-the-full-node"));

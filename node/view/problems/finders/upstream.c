@@ -89,7 +89,8 @@ static enum finding find_rejecting_upstream(struct problem_search *search)
 
 PROBLEM_ROW(upstream_rejects, "A fall-back pool refuses work",
             "The trouble with the fall-back pool is over", SUBJECT_FALL_BACK,
-            .find = find_rejecting_upstream, .cost = COST_DIRECT, .action = CHECK_POOLS);
+            .find = find_rejecting_upstream, .cost = COST_DIRECT, .action = CHECK_POOLS,
+            .health = HEALTH_LISTS);
 
 // The miners get the node's own work in place of the steady income that their owner expects.
 static enum finding find_unsuited(struct problem_search *search)
@@ -113,7 +114,7 @@ static enum finding find_unsuited(struct problem_search *search)
 
 PROBLEM_ROW(upstream_unsuited, "No fall-back pool suits a miner",
             "No miner lacks a suitable fall-back pool", SUBJECT_FALL_BACK, .find = find_unsuited,
-            .cost = COST_DIRECT, .action = CHECK_POOLS, .health = HEALTH_OMITS);
+            .cost = COST_DIRECT, .action = CHECK_POOLS);
 
 static enum finding find_missing_aux(struct problem_search *search)
 {
@@ -134,7 +135,7 @@ static enum finding find_missing_aux(struct problem_search *search)
 
 PROBLEM_ROW(upstream_no_aux, "No Dogecoin at a fall-back pool",
             "No miner works without its Dogecoin address", SUBJECT_OWN, .find = find_missing_aux,
-            .cost = COST_DIRECT, .action = CHECK_POOLS, .health = HEALTH_OMITS);
+            .cost = COST_DIRECT, .action = CHECK_POOLS);
 
 static enum finding find_unpaid(struct problem_search *search)
 {
@@ -156,7 +157,7 @@ static enum finding find_unpaid(struct problem_search *search)
 
 PROBLEM_ROW(upstream_unpaid, "A fall-back pool may not pay you",
             "No miner avoids a fall-back pool any more", SUBJECT_OWN, .find = find_unpaid,
-            .action = CHECK_POOLS, .health = HEALTH_OMITS);
+            .action = CHECK_POOLS);
 
 #define BARRED_NAMED_MAX 3
 
@@ -235,7 +236,7 @@ static enum finding find_barred(struct problem_search *search)
 
 PROBLEM_ROW(upstream_barred, "An address has no fall-back pool",
             "No miner lacks a fall-back pool any more", SUBJECT_OWN, .find = find_barred,
-            .cost = COST_DIRECT, .action = CHECK_POOLS, .health = HEALTH_OMITS);
+            .cost = COST_DIRECT, .action = CHECK_POOLS);
 
 static enum finding find_upstream(struct problem_search *search)
 {
@@ -256,7 +257,7 @@ static enum finding find_upstream(struct problem_search *search)
 }
 
 PROBLEM_ROW(upstream, "Mining at a fall-back pool", "Miners have left the fall-back pool",
-            SUBJECT_EFFECT, .find = find_upstream, .action = CHECK_POOLS);
+            SUBJECT_EFFECT, .find = find_upstream, .action = CHECK_POOLS, .health = HEALTH_LISTS);
 
 static enum finding find_failing_split(struct problem_search *search)
 {
@@ -277,4 +278,5 @@ static enum finding find_failing_split(struct problem_search *search)
 }
 
 PROBLEM_ROW(split, "The split leaves out miners", "The trouble with the split is over",
-            SUBJECT_FALL_BACK, .find = find_failing_split, .action = CHECK_POOLS);
+            SUBJECT_FALL_BACK, .find = find_failing_split, .action = CHECK_POOLS,
+            .health = HEALTH_LISTS);

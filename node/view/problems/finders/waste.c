@@ -80,7 +80,7 @@ static enum finding find_late_daemon(struct problem_search *search)
 
 PROBLEM_ROW(daemon_late, "Your full node gets blocks late",
             "The full node is no longer seen to be late", SUBJECT_OWN, .find = find_late_daemon,
-            .action = READ_EFFICIENCY, .aux_code = "aux_daemon_late", .health = HEALTH_OMITS);
+            .action = READ_EFFICIENCY, .aux_code = "aux_daemon_late");
 
 static enum waste_cause main_cause(const struct efficiency_figures *figures)
 {
@@ -125,4 +125,4 @@ static enum finding find_waste(struct problem_search *search)
 
 PROBLEM_ROW(work_wasted, "Much of the work is wasted", "Little waste is measured now", SUBJECT_OWN,
             .find = find_waste, .cost = COST_DIRECT, .action = READ_EFFICIENCY,
-            .aux_code = "aux_work_wasted", .health = HEALTH_OMITS);
+            .aux_code = "aux_work_wasted");

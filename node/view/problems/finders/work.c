@@ -19,7 +19,7 @@ static enum finding find_solo(struct problem_search *search)
 }
 
 PROBLEM_ROW(solo, "Mining solo", "Solo mining has ended", SUBJECT_EFFECT, .find = find_solo,
-            .action = READ_ALONE);
+            .action = READ_ALONE, .health = HEALTH_LISTS);
 
 // A fall-back pool that is only configured proves nothing.
 static bool is_pool_untried(const struct problem_search *search)
@@ -68,7 +68,7 @@ static enum finding find_pause(struct problem_search *search)
 }
 
 PROBLEM_ROW(paused, "Miners get no work", "Miners get work again", SUBJECT_EFFECT,
-            .find = find_pause, .cost = COST_WORK, .action = CHECK_POOLS);
+            .find = find_pause, .cost = COST_WORK, .action = CHECK_POOLS, .health = HEALTH_LISTS);
 
 // A node that has no work for any miner reports its pause instead.
 static enum finding find_unserved(struct problem_search *search)
@@ -96,5 +96,4 @@ static enum finding find_unserved(struct problem_search *search)
 }
 
 PROBLEM_ROW(miner_unserved, "A miner gets no work", "No miner is sent away without work",
-            SUBJECT_OWN, .find = find_unserved, .cost = COST_DIRECT, .action = SHOW_WORKERS,
-            .health = HEALTH_OMITS);
+            SUBJECT_OWN, .find = find_unserved, .cost = COST_DIRECT, .action = SHOW_WORKERS);
