@@ -127,15 +127,15 @@ static void describe_search(struct cookie *cookie, char paths[][COOKIE_PATH_SIZE
 
 static void search(struct cookie *cookie)
 {
-    char paths[LOCAL_COOKIES_COUNT][COOKIE_PATH_SIZE];
+    char paths[LOCAL_LOGINS_COUNT][COOKIE_PATH_SIZE];
     size_t first = 0;
-    for (size_t i = 0; i < LOCAL_COOKIES_COUNT; i++) {
-        local_cookie_path(cookie->params, cookie->data, i, paths[i], COOKIE_PATH_SIZE);
+    for (size_t i = 0; i < LOCAL_LOGINS_COUNT; i++) {
+        local_login_path(cookie->params, cookie->data, i, paths[i], COOKIE_PATH_SIZE);
         first = strcmp(paths[i], cookie->path) == 0 ? i : first;
     }
     describe_search(cookie, paths);
-    for (size_t i = 0; i < LOCAL_COOKIES_COUNT && error_is_set(&cookie->error); i++) {
-        struct cookie other = {.params = cookie->params, .file = (first + i) % LOCAL_COOKIES_COUNT};
+    for (size_t i = 0; i < LOCAL_LOGINS_COUNT && error_is_set(&cookie->error); i++) {
+        struct cookie other = {.params = cookie->params, .file = (first + i) % LOCAL_LOGINS_COUNT};
         memcpy(other.path, paths[other.file], COOKIE_PATH_SIZE);
         int reason = read_path(&other);
         bool is_new =

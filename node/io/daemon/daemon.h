@@ -29,9 +29,9 @@ struct daemon_client {
     bool skips_keys;                    // a leading rpcuser= or rpcpassword= is not sent
     struct net_lane *reader;            // reads the cookie file; nullptr before the first read
     bool is_reading;
-    LIST_HEAD(, daemon_call) waiting;               // calls that wait for the cookie file
-    size_t file;                                    // as in struct cookie
-    struct mono_time login_at[LOCAL_COOKIES_COUNT]; // by file: until then, calls omit its login
+    LIST_HEAD(, daemon_call) waiting;              // calls that wait for the cookie file
+    size_t file;                                   // as in struct cookie
+    struct mono_time login_at[LOCAL_LOGINS_COUNT]; // by file: until then, calls omit its login
     // Until a local daemon is found: its usual address, and another one from its configuration.
     char usual_url[LOCAL_URL_SIZE], other_url[LOCAL_URL_SIZE];
     bool needs_conf; // the first refused call has `reader` look for that one

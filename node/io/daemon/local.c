@@ -80,7 +80,7 @@ const char *local_remote_advice(const struct chain_params *params)
                : ", because shoal does not follow rpcconnect in its configuration file";
 }
 
-// folder: that of the network in the daemon's data directory.
+// folder: the network's subdirectory in the daemon's data directory, such as "testnet4/", or "".
 static void home_cookie_path(const struct chain_params *params, const char *folder, char *path,
                              size_t size)
 {
@@ -93,27 +93,38 @@ static void home_cookie_path(const struct chain_params *params, const char *fold
         snprintf(path, size, "%s", name);
     else
         snprintf(path, size, "%s/%s%s", data, folder, name);
-    if (access(path, F_OK) != 0 && errno == ENOENT) // the daemon's flags may override its file
+    // The daemon's command line may override its configuration file, so fall back to the default.
+    if (access(path, F_OK) != 0 && errno == ENOENT)
         snprintf(path, size, "%s/%s.cookie", usual, folder);
 }
 
-void local_cookie_path(const struct chain_params *params, const char *data, size_t i, char *path,
-                       size_t size)
+void local_login_path(const struct chain_params *params, const char *data, enum local_login login,
+                      char *path, size_t size)
 {
     char coin[LOCAL_WORD_SIZE], folder[32] = "";
     local_coin_word(params, coin);
     if (params->daemon_folder != nullptr)
         snprintf(folder, sizeof(folder), "%s/", params->daemon_folder);
-    if (i == 0)
+    switch (login) {
+    case LOCAL_HOME_COOKIE:
         home_cookie_path(params, folder, path, size);
-    else if (i == 1)
+        return;
+    case LOCAL_HOME_CONF:
         home_path(params, true, path, size);
-    else if (i == 2)
+        return;
+    case LOCAL_SERVICE_COOKIE:
         snprintf(path, size, "/var/lib/%sd/%s.cookie", coin, folder);
-    else if (i == LOCAL_OWN_COOKIE)
-        local_own_cookie_path(data, path, size);
-    else
+        return;
+    case LOCAL_USER_COOKIE:
         snprintf(path, size, "/home/%s/.%s/%s.cookie", coin, coin, folder);
+        return;
+    case LOCAL_OWN_COOKIE:
+        local_own_cookie_path(data, path, size);
+        return;
+    case LOCAL_LOGINS_COUNT:
+        break;
+    }
+    abort();
 }
 
 const char *local_config_key(const struct chain_params *params)

@@ -90,7 +90,7 @@ UNIT_TEST(search_names_a_file_that_is_not_text)
     char path[COOKIE_PATH_SIZE];
     setenv("HOME", folder.path, 1);
     snprintf(cookie.data, sizeof(cookie.data), "%s", folder.path);
-    local_cookie_path(cookie.params, cookie.data, LOCAL_OWN_COOKIE, path, sizeof(path));
+    local_login_path(cookie.params, cookie.data, LOCAL_OWN_COOKIE, path, sizeof(path));
     assert_true(utf16_write_file(path, "u:p", UTF16_LITTLE_UNMARKED));
     cookie_read(&cookie);
     assert_int_equal(cookie.error.code, ERROR_NOT_UTF8);
@@ -133,10 +133,10 @@ UNIT_TEST(search_follows_the_configuration_of_the_daemon)
         char line[2 * TEST_PATH_SIZE], expected[TEST_PATH_SIZE];
         snprintf(line, sizeof(line), "%s=%s%s\n", cases[i][0], folder.path, cases[i][1]);
         write_text_file(&folder, ".litecoin/litecoin.conf", line);
-        local_cookie_path(params, "", 0, path, sizeof(path));
+        local_login_path(params, "", LOCAL_HOME_COOKIE, path, sizeof(path));
         assert_string_equal(path, test_folder_file(&folder, ".litecoin/.cookie", expected));
         write_text_file(&folder, cases[i][2], "u:p");
-        local_cookie_path(params, "", 0, path, sizeof(path));
+        local_login_path(params, "", LOCAL_HOME_COOKIE, path, sizeof(path));
         assert_string_equal(path, test_folder_file(&folder, cases[i][2], expected));
     }
     test_folder_remove(&folder);
