@@ -530,7 +530,7 @@ bool old_has_ended_proofs(const struct chain_home *home); // old_sweep has work 
 
 // beside.c
 // Moves some own skeletons to the old links, for the other chain.
-void beside_hand_over(struct sharechain *chain);
+void beside_copy_skeletons(struct sharechain *chain);
 bool beside_awaits_skeletons(const struct chain_home *home);
 
 // root.c

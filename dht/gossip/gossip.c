@@ -9,8 +9,8 @@
 #define IGNORED_MAX 4096
 #define RESERVE     500 // tokens beyond GOSSIP_BURST, for links and blocks
 #define PEERS_USUAL 16  // typical number of connections of a node
-#define YOUNG_BURST 4   // shares treated as young in a row
-#define LATE_MS     60  // a ping this much slower than the fastest of its connection is late
+#define YOUNG_BURST 4   // shares of peers in a row that may be pushed to all peers
+#define LATE_MS     60  // a ping is late if it takes this much longer than the connection's best
 
 static_assert(GOSSIP_PEERS_MAX <= PEER_SET_SLOTS, "each peer has a slot");
 
@@ -90,8 +90,9 @@ static struct gossip_peer *find_peer(const struct gossip *gossip, uint32_t numbe
     return nullptr;
 }
 
-// A free slot that no entry refers to any more. Clearing the references walks all seen ids, so it
-// is done for many closed peers at once.
+// Returns a free slot for a new peer. The slot of a closed peer stays `dirty` until the entries of
+// seen ids no longer refer to it. Clearing it visits all those entries, so that is done only when
+// no clean slot is left, and then for all dirty slots at once.
 static unsigned take_slot(struct gossip *gossip)
 {
     for (;;) {
@@ -160,8 +161,8 @@ enum gossip_pong gossip_pong_of(const struct transport *transport, struct now no
 
 // Shares, links and blocks of peers.
 //
-// Each copy is validated by its bytes until a valid one is stored. An invalid copy says nothing
-// about the next one with the same id.
+// Every copy is validated until a valid one is stored. An invalid copy must not make the node
+// ignore later copies with the same id, or a peer could suppress a valid share.
 
 static void invalid(struct gossip *gossip, struct gossip_peer *peer, struct now now)
 {
@@ -181,9 +182,10 @@ static void duplicate(struct gossip *gossip, struct gossip_peer *peer, struct se
     gossip_rank_sent(gossip, peer, entry, true, now);
 }
 
-// A peer might mark every share as young, to make all nodes push to all peers. So this returns at
-// most our own number of steps, and on average accepts the mark for at most one share in
-// GOSSIP_YOUNG_EVERY.
+// A share is young while few nodes have it, and is then pushed to all peers. Its sender says in
+// `steps` for how many more hops that should go on. A peer could claim this for every share to
+// waste bandwidth, so two limits apply: no more hops than this node gives its own shares, and on
+// average only one share in GOSSIP_YOUNG_EVERY. Returns the number of hops that this node accepts.
 static uint8_t believed_steps(struct gossip *gossip, uint32_t steps)
 {
     const unsigned most = YOUNG_BURST * GOSSIP_YOUNG_EVERY;
@@ -305,7 +307,8 @@ bool gossip_awaits_block(struct gossip *gossip, uint32_t number, const struct ha
                          enum coin coin)
 {
     const struct gossip_peer *peer = find_peer(gossip, number);
-    // FOUND_LATER counts as yes: the disk can return the share while the block is being received.
+    // If the share is still being read from the disk (FOUND_LATER), the block counts as awaited.
+    // The read may finish while the block arrives.
     return peer != nullptr && !gossip->is_quiet &&
            gossip_block_is_awaited(gossip, peer, id, coin) != FOUND_NO;
 }
@@ -319,8 +322,8 @@ void gossip_set_quiet(struct gossip *gossip, bool is_quiet)
     gossip->is_quiet = is_quiet;
 }
 
-// Chooses the number of hops that push to all peers. After the last of them, one node in
-// GOSSIP_YOUNG_PART has the share, so few copies are wasted.
+// Chooses for how many hops a new share is pushed to all peers. The pushing stops when about one
+// node in GOSSIP_YOUNG_PART has the share. Until then, few peers get a copy that they already have.
 void gossip_set_population(struct gossip *gossip, size_t nodes)
 {
     size_t reached = PEERS_USUAL;

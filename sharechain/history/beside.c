@@ -102,7 +102,7 @@ bool beside_awaits_skeletons(const struct chain_home *home)
 
 // If the other chain continues the own one, it needs the skeletons of their common links. Each call
 // stores the next batch of them by height (old.c).
-void beside_hand_over(struct sharechain *chain)
+void beside_copy_skeletons(struct sharechain *chain)
 {
     struct chain_home *home = chain->home;
     const struct link *common = find_entry_link(chain, &home->common);

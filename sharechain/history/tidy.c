@@ -9,7 +9,7 @@
 //   free old coin headers       a new best header, or many reads of old ones
 //
 // This file decides what is next; the files that own the data do the work. Nothing here is saved,
-// because a load finds the remaining work again.
+// because the node finds the remaining work again when it loads the chain.
 #include "sharechain/history/tidy.h"
 
 #include <stdlib.h>
@@ -21,10 +21,12 @@
 
 // Work that changes many records, the most urgent first.
 enum chore {
-    CHORE_HAND_OVER, // a chain that is being fetched waits for skeletons of the own one
-    CHORE_RETIRED,   // a replaced or discarded chain still takes memory and disk space
-    CHORE_LOST,      // a load has found records that belong to no chain
-    CHORE_PROOFS,    // an ended proof has left skeletons in the store
+    // A chain that is being fetched from a peer begins with links that this node already has. Copy
+    // their skeletons (short proofs of their work) to that chain.
+    CHORE_COPY_SKELETONS,
+    CHORE_RETIRED, // free the memory and disk space of a replaced or discarded chain
+    CHORE_LOST,    // remove the records that were found at the start and belong to no chain
+    CHORE_PROOFS,  // remove the skeletons that a finished check of a peer's chain has stored
     CHORE_NONE,
 };
 
@@ -76,7 +78,7 @@ static void remove_lost(struct tidy *tidy, struct sharechain *chain)
 static enum chore next_chore(const struct chain_home *home)
 {
     if (beside_awaits_skeletons(home))
-        return CHORE_HAND_OVER;
+        return CHORE_COPY_SKELETONS;
     if (home->tidy.retired_count > 0)
         return CHORE_RETIRED;
     if (home->tidy.lost_count > 0)
@@ -87,8 +89,8 @@ static enum chore next_chore(const struct chain_home *home)
 static void do_chore(struct sharechain *chain)
 {
     switch (next_chore(chain->home)) {
-    case CHORE_HAND_OVER:
-        beside_hand_over(chain);
+    case CHORE_COPY_SKELETONS:
+        beside_copy_skeletons(chain);
         return;
     case CHORE_RETIRED:
         remove_retired(&chain->home->tidy);
@@ -132,7 +134,8 @@ void sharechain_tidy(struct sharechain *chain, int64_t header_height)
     if (chain->home->wants_prune)
         sharechain_prune(chain, PRUNED_AT_ONCE);
     do_chore(chain);
-    // In each call, because the work above may have released headers.
+    // Prune in each call, because the work above may have removed the last link that needed a
+    // header.
     tidy->best_header = header_chain_best(chain->headers)->height;
     prune_headers(chain, header_height);
 }

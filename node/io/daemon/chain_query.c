@@ -3,7 +3,8 @@
 //
 // The daemon behind a URL can be replaced by one of another coin between two calls, without any
 // call failing. Its answers would make all blocks of the pool look orphaned. So each request ends
-// with a query for the pool's anchor, and the answers count only if the daemon has that block.
+// with a query for the pool's anchor, the first coin block that the pool knows. The answers count
+// only if the daemon has that block.
 #include "node/io/daemon/chain_query.h"
 #include <stdlib.h>
 #include <string.h>
@@ -24,8 +25,10 @@ const struct block_template *chain_query_template(const struct backend *backend)
     return backend->active == NO_DAEMON || templates->is_doubted ? nullptr : templates->current;
 }
 
-// A daemon that is fast by other rules has changed at an unknown height. If all its blocks count as
-// fast, none matures too soon.
+// Bitcoin Cash changes from ten-minute to one-minute blocks (coin/pace.h). If the daemon makes this
+// change as shoal expects, the result is PACE_USUAL. Otherwise the daemon has either kept slow
+// blocks, or changed at a height that the node does not know. In the second case all its blocks
+// count as fast, because fast blocks need more confirmations, and so no payment matures too soon.
 static struct pace read_other_pace(const struct backend *backend,
                                    const struct block_template *current)
 {
@@ -135,8 +138,8 @@ void chain_query_ask(struct backend *backend, const struct chain_query_question 
     many_start(&query->many, &spec, &error);
 }
 
-// The beginning of the text in the member "result"; size 0 if that is no text. The answer for a
-// large block is cut, so a parser would refuse it.
+// Finds the beginning of the string in the member "result"; the size is 0 if it is not a string.
+// Only the start of a large block is received, so the JSON parser would refuse the answer.
 static struct bytes_view find_result(const struct buffer *body)
 {
     static const char name[] = "\"result\"";

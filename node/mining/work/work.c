@@ -16,8 +16,8 @@
 #include "node/mining/swarm/swarm.h"
 #include "node/mining/upstream/feeds.h"
 
-// Work is renewed with the daemon's template, every 30 s. This is the limit if that template is
-// late.
+// Each new template of the daemon renews the work, usually every 30 s. If none arrives, the work is
+// renewed at this age.
 #define WORK_AGE_MAX_MS 35000
 #define WORK_RETRY_MS   1000
 #define WINDOW_RETRY_MS 5000 // so that a short gap moves no miner to a fall-back pool
@@ -39,8 +39,8 @@ bool work_disagrees(const struct node_work *work)
     return work->facts.coins[COIN_OWN].disagrees;
 }
 
-// No event reports that the node has synced. While it mines solo for lack of a sync, this timer
-// therefore checks every second.
+// A node that has not synced with a peer mines solo. No event reports the end of the sync, so this
+// timer checks for it every second.
 static void on_timer(void *context, struct now now)
 {
     struct node_work *work = context;
@@ -76,8 +76,10 @@ void work_want(struct node_work *work)
     work->is_wanted = true;
 }
 
-// On a single core, empty jobs would triple the time of parsing, and each needs a second job. With
-// another core for the parser, a pause would only keep miners on the old block for longer.
+// After a new block, miners first get a job without transactions, while another thread parses the
+// daemon's template. On a single core, sending these jobs would make the parsing take three times
+// as long, and each miner would need a second job afterwards. So the jobs wait for the parser. With
+// more cores, waiting would only keep miners on the old block for longer.
 bool work_waits_for_parser(const struct node_work *work)
 {
     const struct backend *backend = work->coins[COIN_OWN].daemons.backend;
@@ -171,7 +173,7 @@ static struct node_workbase *work_new(const struct node_work *work, struct mint 
 {
     struct node_workbase *base = memory_new(1, sizeof(*base));
     base->prefix = buffer_init(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
-    // If each miner has its own prefix, this one is never served.
+    // Solo jobs do not use this prefix: each has its own, which pays its miner.
     static const struct payee no_payee;
     mint_write_prefix(mint, &no_payee, &base->prefix);
     env_random_bytes(work->core->env, &base->solo_salt, sizeof(base->solo_salt));
@@ -188,8 +190,8 @@ static struct node_workbase *work_new(const struct node_work *work, struct mint 
     return nullptr;
 }
 
-// Work is tried every second and may fail and succeed in turn, so the message appears once a
-// minute.
+// The node tries to make work every second, and attempts may fail and succeed in turn. The same
+// failure is therefore logged only once a minute.
 static void log_mint_failure(struct node_work *work, enum mint_result result)
 {
     if (result == MINT_OK || result == MINT_PREV_UNKNOWN)
@@ -215,15 +217,16 @@ static void stop_if_stale(struct node_work *work, const char *reason)
     work->facts.no_jobs = reason;
 }
 
-// Fetches the header of the daemon's tip even if no job needs it. Only that header shows whether
-// the daemon disagrees with the pool. The lender needs it for its offer, and a node that waits for
-// its first peer derives the keys of rendezvous from the headers.
+// Fetches the header of the daemon's newest block even if no job needs it. It has three other uses:
+// it shows whether the daemon follows other rules than the pool, the node needs it to lend
+// templates, and the keys under which a new node searches for peers are derived from the headers.
 static void fetch_daemon_header(struct node_work *work, struct now now)
 {
     const struct coin_sources *sources = &work->coins[COIN_OWN].sources;
     const struct block_template *own = sources->own;
     enum daemon_offer offer = work->facts.coins[COIN_OWN].daemon;
-    // During a loan, only that header can show that the daemon is not behind.
+    // While miners work on borrowed templates, only this header can show that the node's own daemon
+    // has caught up.
     bool is_needed = own == work->block_template || offer == DAEMON_OFFER_MAYBE_BEHIND ||
                      offer == DAEMON_OFFER_BEHIND || work->facts.coins[COIN_OWN].is_still;
     if (own == nullptr || !is_needed || work->is_fetching_headers)
@@ -238,7 +241,7 @@ static struct mint *make_mint(struct node_work *work, bool wants_aux, bool *lack
 {
     const struct block_template *block_template = work->block_template;
     struct work_facts hoped = work->facts;
-    hoped.lacks_window = false; // only an attempt for the pool shows that
+    hoped.lacks_window = false; // try again: the window may be complete by now
     struct mint_spec spec = {
         .prev = block_template->prev,
         .coinbase_value = block_template->coinbase_value,
@@ -280,8 +283,8 @@ static bool template_agrees(const struct node_work *work, const struct mint *min
     return mint->height == block_template->height && mint->header_bits == block_template->bits;
 }
 
-// The template has other bits or another height than the headers require. The work that miners have
-// stays valid while the node asks for the next one.
+// Handles a template whose difficulty bits or height differ from what the headers require. Miners
+// keep their current work while the node asks the daemon for a new template.
 static void wait_for_template(struct node_work *work, const struct mint *mint)
 {
     const struct block_template *block_template = work->block_template;
@@ -310,12 +313,13 @@ static void wait_for_template(struct node_work *work, const struct mint *mint)
 struct node_workbase *work_draft(struct node_work *work, enum coin coin)
 {
     const struct coin_plan *plan = &work->plan.coins[coin];
-    // If the daemon gets blocks late, seeks_peers stays set even while its templates are used.
+    // A node whose daemon gets blocks late keeps looking for a lender (seeks_peers), even while it
+    // uses that daemon's templates.
     bool uses_daemon = !plan->seeks_peers || (plan->source == WORK_SOURCE_DAEMON &&
                                               plan_has_late_blocks(&work->facts.coins[coin]));
     if (work->block_template == nullptr || work->block_template->is_provisional || !uses_daemon)
         return nullptr;
-    bool ignored; // The facts describe the jobs of miners, and a draft is none.
+    bool ignored; // Miners never get a draft, so it must not change work->facts.lacks_window.
     struct mint *mint =
         make_mint(work, coin == COIN_AUX || work->plan.coins[COIN_AUX].is_mined, &ignored);
     bool is_usable = mint != nullptr && template_agrees(work, mint) &&
@@ -331,9 +335,9 @@ static uint32_t time_min(const struct node_workbase *base)
     return of_pool > of_daemon ? of_pool : of_daemon;
 }
 
-// The earlier of the daemon's clock and this machine's clock. With a clock that is hours ahead,
-// miners could not roll the time any further and other nodes would refuse the blocks. No
-// peer's clock may date a block.
+// The time in the block header: the earlier of the daemon's clock and this machine's clock. If it
+// were hours ahead, miners could not raise it any further, and other nodes would refuse the block.
+// The clocks of peers are not used, because a peer could lie.
 uint32_t work_time(const struct node_workbase *base)
 {
     uint32_t of_node = base->mint->info.time + base->mint->early_s;
@@ -356,7 +360,8 @@ static void serve(struct node_work *work, struct node_workbase *base)
     struct u256 network_target;
     bool is_good = target_expand(block_template->bits, &network_target);
     assert(is_good); // the bits of every template are a valid target
-    // Compared with the last work served, also before a pause: shares on it are still valid.
+    // Compare with the last work that was served, even if mining has paused since: shares on that
+    // work are still valid.
     bool is_new_block =
         work->mint == nullptr || !hash_equal(&work->mint->prev, &block_template->prev);
     struct stratum_work stratum_work = {
@@ -369,7 +374,8 @@ static void serve(struct node_work *work, struct node_workbase *base)
         .branch = block_template->branch,
         .network_target = network_target,
         .has_toy_blocks = chain_is_toy(work->core->pool->chain),
-        // The daemon would refuse the blocks of jobs with the other rules.
+        // When work switches between the pool's rules and the daemon's, miners must drop their old
+        // jobs, because the daemon would refuse those blocks.
         .is_clean = is_new_block || work->has_daemon_rules != work_disagrees(work),
         .prefix = base->prefix.data,
         .prefix_size = base->prefix.size,
@@ -379,7 +385,8 @@ static void serve(struct node_work *work, struct node_workbase *base)
     work->is_template_new = false;
     work->has_daemon_rules = work_disagrees(work);
     merged_serve(work->merged, base->aux_template, &stratum_work);
-    // When the block becomes an easy one, miners that roll the time must leave their jobs.
+    // On test networks, the difficulty drops when no block has been found for a while. A miner that
+    // raises the time in an old job would then make invalid blocks, so it gets the new job at once.
     bool has_new_bits = !is_new_block && work->mint->header_bits != mint->header_bits;
     stratum_work.is_urgent |= work->is_loan_broken || has_new_bits;
     work->is_loan_broken = false;
@@ -397,8 +404,8 @@ static void serve(struct node_work *work, struct node_workbase *base)
     address_parts_update(&work->parts, work->core->env, work->core->sharechain, mint);
 }
 
-// True for a new node without a template or a configured daemon that will not get work soon: it may
-// not borrow, or must search the DHT for a lender, which takes minutes.
+// True for a new node that will not get work soon. It has no template and no configured daemon, and
+// it either may not borrow or must first search the DHT for a lender, which takes minutes.
 static bool begins_with_nothing(const struct node_work *work)
 {
     const struct config *config = work->core->config;
@@ -407,8 +414,8 @@ static bool begins_with_nothing(const struct node_work *work)
            config_setup_needs_no_daemon(config) && swarm_is_newcomer(work->swarm);
 }
 
-// These facts take longer to find than those of the sources, so they are renewed only with the
-// work.
+// Updates the facts about the disk, the sync and the clock. They cost more to compute than the
+// facts about daemons and lenders, so they are updated only when new work is made.
 static void look_at_node(struct node_work *work)
 {
     struct work_facts *facts = &work->facts;

@@ -122,7 +122,7 @@ UNIT_TEST(hand_over_of_skeletons_waits_while_the_pruned_common_link_is_late)
     assert_int_equal(old_id(node->chain, 2, &home->common), FOUND_YES);
     store_end_start(node->store);
     hanging_store_hang(&hanging, node->store);
-    beside_hand_over(node->chain);
+    beside_copy_skeletons(node->chain);
     hanging_store_respond(&hanging, node->store);
     assert_true(beside_awaits_skeletons(home));
     sharechain_tidy(node->chain, 0);

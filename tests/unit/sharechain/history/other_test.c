@@ -24,7 +24,7 @@ VERSION_TEST(other_chain_is_discarded_if_the_own_one_cannot_supply_its_skeletons
                                                    race[is_first_best == (i == OTHER_BRANCH)].id};
         assert_int_equal(sharechain_other_begin(chain, &start), FOUND_YES);
         chain->is_damaged = i == DAMAGED;
-        beside_hand_over(chain);
+        beside_copy_skeletons(chain);
         assert_int_equal(sharechain_other(chain) != nullptr, i == INTACT);
         assert_false(beside_awaits_skeletons(chain->home));
         if (i == INTACT)
@@ -83,7 +83,7 @@ VERSION_TEST(own_chain_stays_until_its_skeletons_are_handed_over_and_while_its_r
     const struct sharechain_start start = {.from = tip_of(&pair.a)};
     assert_int_equal(sharechain_other_begin(chain, &start), FOUND_YES);
     assert_own_chain_stays(&pair.a);
-    beside_hand_over(chain);
+    beside_copy_skeletons(chain);
     sharechain_keep_root(chain, true);
     assert_own_chain_stays(&pair.a);
     sharechain_keep_root(chain, false);
