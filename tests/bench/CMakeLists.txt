@@ -27,7 +27,10 @@ shoal_bench(stratum_bench
   SOURCES stratum_bench.c stratum_bench_v2.c ${CMAKE_SOURCE_DIR}/tests/support/deaf_stratum.c
   LINKS shoal_stratum PkgConfig::CRYPTO)
 shoal_bench(handshakes_bench SOURCES handshakes_bench.c LINKS shoal_node)
-shoal_bench(node_bench SOURCES node_bench.c node_bench_rounds.c LINKS node_load)
+shoal_bench(node_bench
+  SOURCES node_bench.c node_bench_bitcoind.c node_bench_rivals.c node_bench_rounds.c
+    node_bench_servers.c node_bench_submits.c node_bench_tap.c
+  LINKS node_load Threads::Threads)
 add_dependencies(node_bench shoal devchain)
 shoal_bench(flood_bench SOURCES flood_bench.c LINKS node_load)
 add_dependencies(flood_bench shoal devchain)

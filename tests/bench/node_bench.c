@@ -19,11 +19,13 @@
 // without transactions, so that the daemon accepts them at once and has 4,000 for the next.
 //
 // The variable NODE_BENCH_ONLY selects measures by their names, for example "own,submit".
-// The measures after "cores" run only if they are named, or in a brief run.
+// The measures after "cores" run only if they are named, or in a brief run. Other variables select
+// the measures beside ckpool and DATUM instead (node_bench_rivals.h).
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "tests/bench/node_bench_rounds.h"
+#include "tests/bench/node_bench_rivals.h"
+#include "tests/bench/node_bench_submits.h"
 #include "tests/bench/supervise.h"
 
 #define ROUNDS_DEFAULT 61   // for a change of 10 % to show, if single rounds differ by a fifth
@@ -34,14 +36,8 @@
 #define SUBMIT_TURNS 35 // a session may send so many lines at once and no more
 #define MEMORY_FEW   BENCH_SIZE(1000, 100)
 #define MEMORY_MANY  BENCH_SIZE(4000, 400)
-#define SUBMITTERS   BENCH_SIZE(1000, 50)
-#define SUBMITS_EACH 16 // in one turn
 #define GRAINS_EACH  4
-#define TURN_MS      20000
-#define FARM         BENCH_SIZE(9000, 200)
-#define SHARERS      25                   // of one address
-#define SETTLE_MS    BENCH_SIZE(500, 100) // until a server has finished what follows its turn
-#define REFILL_MS    9000                 // after that the node takes as many new connections again
+#define SHARERS      25 // of one address
 
 #define ACCOUNT "bcrt1qwjrgsg0ha6qrwqvxyaannl7ls7wwrlpvwdk7k7" // at the fall-back pool
 
@@ -54,41 +50,12 @@
 #define RETURN_BAR 1.2
 #define SUBMIT_BAR 1.4
 
-static void restart_node(struct scene *scene)
-{
-    // Most miners here send no shares. At this rate, they get no control during a measure.
-    static const char *const flags[] = {"--stratum-shares-per-minute", "1", nullptr};
-    scene->flags = flags;
-    scene_stop_node(scene);
-    scene_start_node(scene);
-    load_open(&scene->node, 1, false, TURN_MS);
-}
-
 static void time_start(struct scene *scene, struct sample *samples)
 {
     scene_stop_node(scene);
     double begin = bench_now_ns();
-    restart_node(scene);
+    scene_restart_node(scene);
     samples->node = (bench_now_ns() - begin) / 1e6;
-}
-
-// Leaves the first connection, which finds links and blocks, in a pool that has run for a while.
-static void prepare_pool(struct scene *scene)
-{
-    if (!scene->node.never_sleeps) {
-        restart_node(scene);
-        process_pin(scene->node_pid, true);
-        process_pin(scene->echo_pid, true);
-        process_pin(0, false);
-        scene->node.never_sleeps = scene->echo.never_sleeps = true;
-        scene_fill_window(scene);
-    }
-    scene_stop_relay(scene);
-    scene->node.users_per_address = 1;
-    scene->node.kind = LOAD_PLAIN;
-    load_close(&scene->node, 1);
-    load_close(&scene->echo, 0);
-    load_idle(&scene->node, SETTLE_MS);
 }
 
 struct memory {
@@ -133,14 +100,6 @@ static void count_memory(struct scene *scene, struct sample *samples)
     samples->node += (memory_grown(&node) - before) / (double)scene->node.count;
 }
 
-static void prepare_template(struct scene *scene)
-{
-    prepare_pool(scene);
-    scene_find_block(scene, 1); // renews the empty job of the first connection
-    scene_fill_template(scene);
-    scene_check_job(scene);
-}
-
 enum block_figure { ANY_JOB, FULL_JOB, BLOCK_CPU, FIRST_FULL_JOB };
 
 // The echo server sends a line as long as a job to all.
@@ -161,7 +120,7 @@ static void time_block(struct scene *scene, struct sample *samples)
     struct scene *farm = scene->relay != nullptr ? scene->relay : scene;
     struct load *node = &farm->node;
     struct work_lines block = {.count = 0};
-    load_idle(node, SETTLE_MS);
+    load_idle(node, SCENE_SETTLE_MS);
     scene_search_empty_block(scene, &block);
     load_mark(node);
     double cpu = process_cpu_ns(farm->node_pid), begin = bench_now_ns();
@@ -169,9 +128,9 @@ static void time_block(struct scene *scene, struct sample *samples)
     while (node->full_count < node->count && bench_now_ns() < begin + TURN_MS * 1e6)
         load_poll(node, 1);
     if (node->kind == LOAD_V2_STANDARD) // its jobs do not show which one is the last
-        load_idle(node, SETTLE_MS);
+        load_idle(node, SCENE_SETTLE_MS);
     if (farm != scene)
-        load_idle(&scene->node, SETTLE_MS);
+        load_idle(&scene->node, SCENE_SETTLE_MS);
     if (node->full_count < node->count || !scene_has_full_job(scene))
         process_fail("%zu of %zu miners have a job with transactions, or it has too few",
                      node->full_count, node->count);
@@ -182,7 +141,7 @@ static void time_block(struct scene *scene, struct sample *samples)
     samples[FIRST_FULL_JOB].node = (node->full_first_ns - daemon.template_ns) / 1e6;
     work_lines_clear(&block);
     scene_check_job(scene);
-    load_idle(node, SETTLE_MS);
+    load_idle(node, SCENE_SETTLE_MS);
     if (scene->echo.count > 0)
         time_broadcast(scene, samples);
 }
@@ -191,14 +150,14 @@ static void time_block(struct scene *scene, struct sample *samples)
 static void fill_jobs(struct scene *scene, struct load *farm)
 {
     for (size_t i = 1; i < LIMIT_SESSION_JOBS; i++) {
-        load_idle(farm, SETTLE_MS);
+        load_idle(farm, SCENE_SETTLE_MS);
         scene_find_empty_block(scene);
     }
 }
 
 static void prepare_farm(struct scene *scene, size_t users_per_address)
 {
-    prepare_template(scene);
+    scene_prepare_template(scene);
     scene->node.users_per_address = users_per_address;
     load_open(&scene->node, FARM, false, TURN_MS);
     load_open(&scene->echo, FARM, false, TURN_MS);
@@ -223,7 +182,7 @@ static void prepare_all_cores(struct scene *scene)
 
 static void prepare_unpinned(struct scene *scene)
 {
-    prepare_template(scene);
+    scene_prepare_template(scene);
     process_unpin(scene->node_pid);
 }
 
@@ -278,58 +237,26 @@ static void time_return(struct scene *scene, struct sample *samples)
     double cpu = process_cpu_ns(scene->node_pid);
     samples[0].node = load_return(&scene->node, 1 + FARM, TURN_MS);
     samples[1].node = (process_cpu_ns(scene->node_pid) - cpu) / 1e3 / FARM;
-    load_idle(&scene->node, SETTLE_MS);
+    load_idle(&scene->node, SCENE_SETTLE_MS);
     cpu = process_cpu_ns(scene->echo_pid);
     samples[0].echo = load_return(&scene->echo, FARM, TURN_MS);
     samples[1].echo = (process_cpu_ns(scene->echo_pid) - cpu) / 1e3 / FARM;
-    prepare_pool(scene);
-}
-
-static double turn_us(struct load *load, pid_t pid, const struct load_turn *turn)
-{
-    double begin = process_cpu_ns(pid);
-    load_run(load, turn);
-    double passed = process_cpu_ns(pid) - begin;
-    return passed / 1e3 / (double)(turn->count * turn->each);
-}
-
-// The same lines go to both servers.
-static struct sample time_shares(struct scene *scene, const struct work_band *band, size_t each)
-{
-    struct work_lines *lines = memory_new(SUBMITTERS, sizeof *lines);
-    struct load_turn turn = {.count = SUBMITTERS, .lines = lines, .each = each, .wait_ms = TURN_MS};
-    uint64_t found_before = scene_shares_found(scene);
-    while (load_poll(&scene->node, 0))
-        continue;
-    for (size_t i = 0; i < SUBMITTERS; i++)
-        scene_search_many(scene, 1 + i, band, each, &lines[i]);
-    struct sample sample = {.echo = turn_us(&scene->echo, scene->echo_pid, &turn)};
-    for (size_t i = 0; i < SUBMITTERS; i++)
-        lines[i].next = 0;
-    turn.first = 1;
-    sample.node = turn_us(&scene->node, scene->node_pid, &turn);
-    uint64_t found = scene_shares_found(scene) - found_before;
-    if (band != &scene->grain_band && found > 0)
-        process_fail("%llu shares were for the share-chain", (unsigned long long)found);
-    for (size_t i = 0; i < SUBMITTERS; i++)
-        work_lines_clear(&lines[i]);
-    free(lines);
-    return sample;
+    scene_prepare_pool(scene);
 }
 
 static void time_submits(struct scene *scene, struct sample *samples)
 {
-    *samples = time_shares(scene, &scene->statistics_band, SUBMITS_EACH);
+    *samples = submits_time(scene, &scene->statistics_band, SUBMITS_EACH);
 }
 
 static void time_grains(struct scene *scene, struct sample *samples)
 {
-    *samples = time_shares(scene, &scene->grain_band, GRAINS_EACH);
+    *samples = submits_time(scene, &scene->grain_band, GRAINS_EACH);
 }
 
 static void open_submitters(struct scene *scene)
 {
-    prepare_template(scene);
+    scene_prepare_template(scene);
     load_open(&scene->node, 1 + SUBMITTERS, true, TURN_MS);
     load_open(&scene->echo, SUBMITTERS, false, TURN_MS);
 }
@@ -339,7 +266,7 @@ static void prepare_submits(struct scene *scene)
 {
     open_submitters(scene);
     scene_say_job(scene);
-    time_shares(scene, &scene->statistics_band, SUBMITS_EACH);
+    submits_time(scene, &scene->statistics_band, SUBMITS_EACH);
 }
 
 static void prepare_unpinned_submits(struct scene *scene)
@@ -352,7 +279,7 @@ static void prepare_grains(struct scene *scene)
 {
     open_submitters(scene);
     uint64_t found_before = scene_shares_found(scene);
-    time_shares(scene, &scene->grain_band, GRAINS_EACH);
+    submits_time(scene, &scene->grain_band, GRAINS_EACH);
     if (scene_shares_found(scene) == found_before)
         process_fail("no grain has reached the share-chain");
 }
@@ -360,7 +287,7 @@ static void prepare_grains(struct scene *scene)
 static const struct measure measures[] = {
     {"start", STARTS, .round = time_start,
      .figures = {{"start to the first job", "ms", 0, START_BAR_MS}}},
-    {"memory", 1, prepare_pool, .round = count_memory,
+    {"memory", 1, scene_prepare_pool, .round = count_memory,
      .figures = {{"memory for each miner", "bytes", 0, MEMORY_BAR_BYTES}}},
     {"own", .prepare = prepare_own_addresses, .round = time_block,
      .figures = {{"9000 addresses: last job for a new block", "ms", BLOCK_BAR, BLOCK_BAR_MS},
@@ -371,7 +298,7 @@ static const struct measure measures[] = {
      .figures = {{"360 addresses: last job for a new block", "ms", BLOCK_BAR, BLOCK_BAR_MS},
                  {"360 addresses: last job with transactions", "ms", BLOCK_BAR, BLOCK_BAR_MS},
                  {"360 addresses: CPU of a block", "ms", 0, 0}}},
-    {"reconnect", RETURNS, prepare_template, .rest_ms = REFILL_MS, .round = time_return,
+    {"reconnect", RETURNS, scene_prepare_template, .rest_ms = REFILL_MS, .round = time_return,
      .figures = {{"9000 miners reconnect", "s", RETURN_BAR, 0}, {"CPU of a login", "us", 0, 0}}},
     {"submit", SUBMIT_TURNS, prepare_submits, .round = time_submits,
      .figures = {{"CPU of a submit, 1000 connections", "us", SUBMIT_BAR, 0}}},
@@ -430,9 +357,9 @@ static bool is_selected(const struct measure *measure, const char *only)
     return strstr(list, name) != nullptr;
 }
 
-static int measure_all(struct bench *bench, const char *folder)
+// Both return how many measures have run.
+static size_t run_usual(struct bench *bench, const char *folder, const char *only)
 {
-    const char *only = getenv("NODE_BENCH_ONLY");
     struct rounds *rounds = rounds_open(bench, folder);
     size_t count = 0;
     for (size_t i = 0; i < sizeof measures / sizeof measures[0]; i++) {
@@ -442,6 +369,30 @@ static int measure_all(struct bench *bench, const char *folder)
         count++;
     }
     rounds_close(rounds);
+    return count;
+}
+
+static size_t run_rivals(struct bench *bench, const char *folder, const char *only)
+{
+    size_t count = 0;
+    if (getenv("SHOAL_BESIDE") != nullptr)
+        process_fail("a run is either beside a release or beside the rivals");
+    servers_print_versions(folder);
+    for (size_t i = 0; i < RIVALS_MEASURES; i++) {
+        if (!is_selected(&rivals_measures[i], only))
+            continue;
+        struct rounds *rounds = rounds_open_rivals(bench, folder);
+        rounds_run(rounds, &rivals_measures[i]);
+        rounds_close(rounds);
+        count++;
+    }
+    return count;
+}
+
+static int measure_all(struct bench *bench, const char *folder)
+{
+    const char *only = getenv("NODE_BENCH_ONLY");
+    size_t count = (rivals_are_named() ? run_rivals : run_usual)(bench, folder, only);
     if (count == 0)
         process_fail("NODE_BENCH_ONLY names no measure: %s", only);
     return bench_finish(bench);

@@ -2,6 +2,7 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <math.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <openssl/ssl.h>
@@ -24,7 +25,7 @@
 #define READ_SIZE       65536
 #define TOKENS_MAX      256
 #define HEAD_SIZE       64
-#define JOB_END_SIZE    48 // of a job's line, from the end of its merkle branch on
+#define JOB_END_SIZE    48 // of a job's parameters, from the end of its merkle branch on
 #define RETRY_MS        2
 #define CHAIN           "devchain"
 #define RECORDED_MAX    (1u << 30)
@@ -165,10 +166,12 @@ static void count_job(struct load *load, struct load_connection *connection, boo
 static void take_job(struct load *load, struct load_connection *connection, const char *line,
                      size_t size)
 {
+    load->job_line_size = size + 1;
+    while (size > 0 && line[size - 1] != ']')
+        size--;
     size_t end_size = size < JOB_END_SIZE ? size : JOB_END_SIZE;
     const char *end = line + size - end_size;
-    load->job_line_size = size + 1;
-    count_job(load, connection, contains(end, end_size, ",true]}"),
+    count_job(load, connection, contains(end, end_size, ",true]"),
               !contains(end, end_size, ",[],"));
 }
 
@@ -196,15 +199,17 @@ static void take_answer(struct load *load, struct load_connection *connection)
 static void take_line(struct load *load, struct load_connection *connection, const char *line,
                       size_t size)
 {
-    // The beginning tells the kind of a line.
+    // The beginning tells the kind of a line, except that ckpool puts the method last.
     size_t head_size = size < HEAD_SIZE ? size : HEAD_SIZE;
-    if (contains(line, head_size, "\"error\":["))
+    bool is_low = load->expects_low_difficulty && contains(line, head_size, "\"error\":[23,");
+    if (!is_low && contains(line, head_size, "\"error\":["))
         process_fail("the server says %.*s", (int)size, line);
-    if (contains(line, head_size, "\"result\":true")) {
+    if (is_low || contains(line, head_size, "\"result\":true")) {
         take_answer(load, connection);
         return;
     }
-    bool is_job = contains(line, head_size, "\"mining.notify\",\"params\"");
+    bool is_job = contains(line, head_size, "\"mining.notify\",\"params\"") ||
+                  contains(line + size - head_size, head_size, "\"mining.notify\"}");
     if (is_job)
         take_job(load, connection, line, size);
     if (!load->is_echo && (connection->keeps_jobs || !is_job))
@@ -316,6 +321,13 @@ static bool read_some(struct load *load, struct load_connection *connection)
 
 static void on_dialed(struct load *load, size_t i);
 
+static void on_lost(struct load *load, size_t i)
+{
+    if (!load->is_returning)
+        process_fail("the server closed connection %zu of %zu", i, load->count);
+    drop(&load->connections[i]);
+}
+
 bool load_poll(struct load *load, int ms)
 {
     struct epoll_event events[EVENTS_MAX];
@@ -325,7 +337,7 @@ bool load_poll(struct load *load, int ms)
         if (connection->is_dialing)
             on_dialed(load, events[i].data.u32);
         else if (!read_some(load, connection))
-            process_fail("the server closed connection %u of %zu", events[i].data.u32, load->count);
+            on_lost(load, events[i].data.u32);
     }
     if (load->recorded.size > 0 && bench_now_ns() > load->recorded_ns + QUIET_MS * 1e6)
         replay(load);
@@ -450,7 +462,10 @@ static void watch(const struct load *load, size_t i, int operation, uint32_t eve
 static bool is_welcome(const struct load *load, const struct load_connection *connection,
                        uint64_t answers_before)
 {
-    return load->is_echo ? load->answers == answers_before + 2 : connection->jobs > 0;
+    if (load->is_echo)
+        return load->answers == answers_before + 2;
+    // The rivals send a job before they answer the login.
+    return connection->jobs > 0 && (connection->v2 != nullptr || load->answers > answers_before);
 }
 
 // False if the server does not take it now.
@@ -499,12 +514,13 @@ static void on_dialed(struct load *load, size_t i)
 {
     struct load_connection *connection = &load->connections[i];
     connection->is_dialing = false;
-    if (!send_login(connection))
-        process_fail("the server refused connection %zu of %zu", i, load->count);
-    watch(load, i, EPOLL_CTL_MOD, EPOLLIN);
+    if (send_login(connection))
+        watch(load, i, EPOLL_CTL_MOD, EPOLLIN);
+    else
+        on_lost(load, i);
 }
 
-double load_return(struct load *load, size_t count, int wait_ms)
+double load_try_return(struct load *load, size_t count, int wait_ms)
 {
     size_t first = load->count;
     if (count > CONNECTIONS_MAX)
@@ -521,12 +537,23 @@ double load_return(struct load *load, size_t count, int wait_ms)
         watch(load, load->count, EPOLL_CTL_ADD, EPOLLOUT);
     }
     uint64_t wanted = count - first;
-    while (load->is_echo ? load->answers < 2 * wanted : load->told_count < wanted) {
-        if (bench_now_ns() > begin + wait_ms * 1e6)
-            process_fail("not all of %zu connections have a job within %d ms", count, wait_ms);
+    bool is_done = false;
+    load->is_returning = true;
+    while (!is_done && bench_now_ns() < begin + wait_ms * 1e6) {
         load_poll(load, RETRY_MS);
+        is_done = load->is_echo ? load->answers >= 2 * wanted
+                                : load->answers >= wanted && load->told_count >= wanted;
     }
-    return (bench_now_ns() - begin) / 1e9;
+    load->is_returning = false;
+    return is_done ? (bench_now_ns() - begin) / 1e9 : HUGE_VAL;
+}
+
+double load_return(struct load *load, size_t count, int wait_ms)
+{
+    double seconds = load_try_return(load, count, wait_ms);
+    if (isinf(seconds))
+        process_fail("not all of %zu connections have a job within %d ms", count, wait_ms);
+    return seconds;
 }
 
 void load_idle(struct load *load, int ms)

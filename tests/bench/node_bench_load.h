@@ -45,6 +45,8 @@ struct load {
     // For load_run. Waking a process on another virtual processor costs the sender microseconds,
     // which only the slower of two servers would pay. Real miners are on other machines.
     bool never_sleeps;
+    bool expects_low_difficulty; // a share that is rejected for that reason counts as answered
+    bool is_returning;           // during load_try_return
     int epoll;
     struct load_connection *connections;
     size_t count;
@@ -73,8 +75,10 @@ void load_clear(struct load *load);
 // `wait_ms` altogether.
 void load_open(struct load *load, size_t count, bool keeps_jobs, int wait_ms);
 // The same, but opens all of them at once, as miners return after an outage. Returns the seconds
-// until the last one has a job.
+// until the last one is logged in and has a job.
 double load_return(struct load *load, size_t count, int wait_ms);
+// The same, but returns infinity if the server is too slow or closes a connection.
+double load_try_return(struct load *load, size_t count, int wait_ms);
 // Closes the newest ones until there are `count`.
 void load_close(struct load *load, size_t count);
 

@@ -16,6 +16,8 @@
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
+#include "node/io/net/loop.h"
+#include "tests/bench/bench.h"
 
 #define FOLDERS_UP 3 // from build/.../tests/bench/node_bench
 
@@ -256,16 +258,46 @@ double process_memory(pid_t pid)
     return (double)strtoul(resident, nullptr, 10) * (double)sysconf(_SC_PAGESIZE);
 }
 
-uint16_t process_free_port(void)
+double process_logged_ns(const char *line)
 {
-    struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+    double second = strtod(line + strlen("2026-01-31T12:00:"), nullptr);
+    int64_t ago_ms = (net_wall_clock(nullptr).ms - (int64_t)(second * 1000 + 0.5)) % 60000;
+    return bench_now_ns() - (double)ago_ms * 1e6;
+}
+
+static struct sockaddr_in loopback(uint16_t port)
+{
+    return (struct sockaddr_in){
+        .sin_family = AF_INET, .sin_port = htons(port), .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+}
+
+int process_bind(uint16_t *port)
+{
+    struct sockaddr_in address = loopback(0);
     socklen_t size = sizeof address;
     int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (fd < 0 || bind(fd, (const struct sockaddr *)&address, size) != 0 ||
         getsockname(fd, (struct sockaddr *)&address, &size) != 0)
         process_fail("no free port: %s", strerror(errno));
+    *port = ntohs(address.sin_port);
+    return fd;
+}
+
+uint16_t process_free_port(void)
+{
+    uint16_t port;
+    close(process_bind(&port));
+    return port;
+}
+
+int process_connect(uint16_t port)
+{
+    const struct sockaddr_in address = loopback(port);
+    int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (fd < 0 || connect(fd, (const struct sockaddr *)&address, sizeof address) == 0)
+        return fd;
     close(fd);
-    return ntohs(address.sin_port);
+    return -1;
 }
 
 void process_wait_ms(int ms)

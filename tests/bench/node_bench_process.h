@@ -52,6 +52,14 @@ double process_written(pid_t pid);
 // Bytes that it has read, also from the kernel's cache.
 double process_read(pid_t pid);
 
+// The time of bench_now_ns for a log line that begins like 2026-01-31T12:00:59.999, less than a
+// minute ago.
+double process_logged_ns(const char *line);
+
+// A TCP socket on a free port of the loopback address.
+int process_bind(uint16_t *port);
+// A connection to that address, or -1.
+int process_connect(uint16_t port);
 // A TCP port of the loopback address that nobody listens on now.
 uint16_t process_free_port(void);
 // Pauses for so long.

@@ -4,15 +4,16 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
-#define PROGRAMS_MAX 2
+#define PROGRAMS_MAX SERVERS_COUNT
 #define RELEASE_BAR  1.1
 
 struct rounds {
     struct bench *bench;
+    bool has_rivals;
     size_t count;
+    enum server servers[PROGRAMS_MAX];
     int sockets[PROGRAMS_MAX]; // to the process of each scene; this build comes first
 };
 
@@ -34,11 +35,14 @@ static void run_round(const struct measure *measure, struct scene *scene, struct
         process_stop(busy);
 }
 
-[[noreturn]] static void serve_orders(int socket, const char *folder)
+[[noreturn]] static void serve_orders(int socket, const char *folder, const struct rounds *rounds)
 {
     struct scene scene;
     struct order order;
-    scene_open(&scene, folder);
+    scene_init(&scene, folder);
+    scene.server = rounds->servers[rounds->count];
+    if (!rounds->has_rivals)
+        scene_start_devchain(&scene);
     while (recv(socket, &order, sizeof order, 0) == sizeof order) {
         struct result result = {};
         if (order.measure == nullptr)
@@ -58,14 +62,14 @@ static void add_program(struct rounds *rounds, const char *folder, const char *p
 {
     char own[PROCESS_PATH_SIZE];
     int ends[2];
-    snprintf(own, sizeof own, "%s/%zu", folder, rounds->count);
-    if (mkdir(own, 0700) != 0 || socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0)
+    snprintf(own, sizeof own, "%s/XXXXXX", folder);
+    if (mkdtemp(own) == nullptr || socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0)
         process_fail("cannot prepare a scene in %s", own);
     if (process_fork_bound() == 0) {
         close(ends[0]);
         if (program != nullptr)
             setenv("SHOAL_MEASURED", program, 1);
-        serve_orders(ends[1], own);
+        serve_orders(ends[1], own, rounds);
     }
     close(ends[1]);
     rounds->sockets[rounds->count++] = ends[0];
@@ -88,6 +92,19 @@ struct rounds *rounds_open(struct bench *bench, const char *folder)
     add_program(rounds, folder, nullptr);
     if (release != nullptr)
         add_program(rounds, folder, release);
+    return rounds;
+}
+
+struct rounds *rounds_open_rivals(struct bench *bench, const char *folder)
+{
+    struct rounds *rounds = memory_new(1, sizeof *rounds);
+    *rounds = (struct rounds){bench, .has_rivals = true};
+    for (enum server server = 0; server < SERVERS_COUNT; server++) {
+        if (server != SERVER_SHOAL && rival_program(server) == nullptr)
+            continue;
+        rounds->servers[rounds->count] = server;
+        add_program(rounds, folder, nullptr);
+    }
     return rounds;
 }
 
@@ -159,6 +176,62 @@ static void print_row(struct bench *bench, const struct figure *figure, struct s
     bench->missed += has_goal && !is_met;
 }
 
+// One figure of one server, in all rounds.
+struct column {
+    size_t count; // 0: the server takes no part
+    double values[ROUNDS_MAX];
+    size_t unfinished;
+    size_t served_most; // in an unfinished round
+};
+
+static void add_to_column(struct column *column, const struct sample *sample)
+{
+    column->values[column->count++] = sample->node;
+    column->unfinished += isinf(sample->node) != 0;
+    if (isinf(sample->node) && sample->served > column->served_most)
+        column->served_most = sample->served;
+}
+
+// Prints the cell and returns the median, in which an unfinished round counts as the slowest.
+static double print_column(struct column column, const char *unit)
+{
+    double median = column.count > 0 ? bench_median(column.values, column.count) : HUGE_VAL;
+    if (isfinite(median))
+        printf("%.*f %s%s", median < 100 ? 1 : 0, median, unit, column.unfinished > 0 ? "; " : "");
+    if (column.unfinished > 0)
+        printf("%zu of %zu rounds unfinished, with up to %zu miners served", column.unfinished,
+               column.count, column.served_most);
+    printf(" | ");
+    return median;
+}
+
+static void print_rivals_row(struct bench *bench, const struct figure *figure,
+                             const struct column columns[SERVERS_COUNT])
+{
+    const struct column *ours = &columns[SERVER_SHOAL], *best = nullptr;
+    double best_median = HUGE_VAL, ratios[ROUNDS_MAX];
+    printf("| %s | ", figure->what);
+    bool is_met = isfinite(print_column(*ours, figure->unit));
+    for (enum server server = SERVER_SHOAL + 1; server < SERVERS_COUNT; server++) {
+        double median = print_column(columns[server], figure->unit);
+        if (median < best_median) {
+            best_median = median;
+            best = &columns[server];
+        }
+    }
+    if (is_met && best != nullptr) {
+        for (size_t i = 0; i < ours->count; i++)
+            ratios[i] = isinf(ours->values[i]) ? HUGE_VAL : ours->values[i] / best->values[i];
+        double ratio = bench_median(ratios, ours->count);
+        printf("%.2f", ratio);
+        print_interval(ratios, ours->count);
+        is_met = ratio <= figure->factor;
+    }
+    printf(" | %s |\n", figure->factor <= 0 ? "" : is_met ? "yes" : "no");
+    fflush(stdout);
+    bench->missed += figure->factor > 0 && !is_met;
+}
+
 void rounds_run(struct rounds *rounds, const struct measure *measure)
 {
     struct result results[PROGRAMS_MAX][ROUNDS_MAX] = {};
@@ -170,12 +243,21 @@ void rounds_run(struct rounds *rounds, const struct measure *measure)
     for (size_t round = 0; round < count; round++) {
         process_wait_ms(BENCH_SIZE(measure->rest_ms, 0));
         for (size_t turn = 0; turn < rounds->count; turn++) {
-            size_t i = (round + turn) % rounds->count; // each is the first in every other round
+            size_t i = (round + turn) % rounds->count; // each is the first equally often
             results[i][round] = carry_out(rounds->sockets[i], (struct order){measure, true});
         }
     }
     for (size_t i = 0; i < ROUNDS_FIGURES_MAX && measure->figures[i].what != nullptr; i++) {
         const struct figure *figure = &measure->figures[i];
+        if (rounds->has_rivals) {
+            struct column columns[SERVERS_COUNT] = {};
+            for (size_t k = 0; k < rounds->count; k++) {
+                for (size_t round = 0; round < count; round++)
+                    add_to_column(&columns[rounds->servers[k]], &results[k][round].samples[i]);
+            }
+            print_rivals_row(rounds->bench, figure, columns);
+            continue;
+        }
         const struct figure beside = {figure->what, figure->unit, RELEASE_BAR, 0};
         struct series echo = {"", "echo server", .count = count};
         struct series release = {", beside the release", "release", .count = count};

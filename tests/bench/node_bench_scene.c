@@ -6,7 +6,6 @@
 #include <time.h>
 #include "node/base/json/json.h"
 #include "node/coin/pow/target.h"
-#include "node/io/net/loop.h"
 #include "tests/bench/bench.h"
 
 #define BLOCK_BITS      0x1e0fffffu
@@ -18,7 +17,6 @@
 #define PAYEES          64
 #define GRAINS_EACH     6
 #define OUTPUTS         48 // of the pool file, and more payees than these
-#define TRANSACTIONS    4000
 #define BRANCHES        12 // of 2049 transactions or more
 #define BLOCKS_LATE     7  // credits enter payouts six blocks late
 #define ARGUMENTS_MAX   40 // of the node
@@ -70,40 +68,63 @@ static void start_daemon(struct scene *scene, char anchor[TEXT_SIZE])
     anchor[strcspn(anchor, "\n")] = '\0';
 }
 
-static void make_pool(const struct scene *scene, const char *anchor)
+// `argv` has room for them, and both are closed by nullptr. `flags` may be nullptr.
+static void append_flags(const char **argv, const char *const *flags)
+{
+    while (*argv != nullptr)
+        argv++;
+    while (flags != nullptr && *flags != nullptr)
+        *argv++ = *flags++;
+}
+
+void scene_make_pool(const struct scene *scene, const char *const *flags)
 {
     char program[PROCESS_PATH_SIZE], file[PROCESS_PATH_SIZE], text[TEXT_SIZE];
     process_path("shoal", program);
     scene_path(scene, "pool", file);
-    const char *argv[] = {program,    "pool",        "new",      "--name",
-                          "bench",    "--chain",     "devchain", "--easiest-bits",
-                          "1f200000", "--half-life", "86400",    "--anchor-header",
-                          anchor,     file,          nullptr};
+    const char *argv[ARGUMENTS_MAX] = {
+        program, "pool",           "new",      file,          "--name",
+        "bench", "--easiest-bits", "1f200000", "--half-life", "86400"};
+    append_flags(argv, flags);
     process_output(argv, text, sizeof text);
 }
 
-void scene_open(struct scene *scene, const char *folder)
+void scene_init(struct scene *scene, const char *folder)
 {
-    char anchor[TEXT_SIZE];
     *scene = (struct scene){.folder = folder, .scanner = scanner_new(POW_SHA256D)};
     fill_bands(scene);
+}
+
+void scene_start_devchain(struct scene *scene)
+{
+    char anchor[TEXT_SIZE];
     // Before anything else, so that it inherits no connection.
     uint16_t echo_port = process_free_port();
     scene->echo_pid = process_fork(echo_serve, echo_port);
     load_init(&scene->echo, echo_port, true);
     start_daemon(scene, anchor);
-    make_pool(scene, anchor);
+    scene_make_pool(scene,
+                    (const char *[]){"--chain", "devchain", "--anchor-header", anchor, nullptr});
     process_wait_ms(FILL_MS);
+}
+
+void scene_open(struct scene *scene, const char *folder)
+{
+    scene_init(scene, folder);
+    scene_start_devchain(scene);
 }
 
 void scene_close(struct scene *scene)
 {
     scene_stop_relay(scene);
     scene_stop_node(scene);
-    load_clear(&scene->echo);
     scanner_free(scene->scanner);
-    process_stop(scene->echo_pid);
-    process_stop(scene->daemon_pid);
+    if (scene->echo_pid != 0) {
+        load_clear(&scene->echo);
+        process_stop(scene->echo_pid);
+    }
+    if (scene->daemon_pid != 0)
+        process_stop(scene->daemon_pid);
 }
 
 void scene_start_node(struct scene *scene)
@@ -150,11 +171,7 @@ void scene_start_node(struct scene *scene)
                                        "--peer-listen",
                                        peer,
                                        nullptr};
-    size_t count = 0;
-    while (argv[count] != nullptr)
-        count++;
-    for (size_t i = 0; scene->flags != nullptr && scene->flags[i] != nullptr; i++)
-        argv[count++] = scene->flags[i];
+    append_flags(argv, scene->flags);
     load_init(&scene->node, port, false);
     scene->nonce = 0;
     scene->node_pid =
@@ -231,25 +248,25 @@ void scene_search(struct scene *scene, size_t connection, const struct work_band
     scene_search_many(scene, connection, band, 1, lines);
 }
 
-static void find_one(struct scene *scene, const struct work_band *band)
+static void find_one(struct scene *scene, size_t connection, const struct work_band *band)
 {
     struct work_lines lines = {.count = 0};
-    struct load_turn turn = {.count = 1, .lines = &lines, .each = 1, .wait_ms = PATIENCE_MS};
-    scene_search(scene, 0, band, &lines);
+    struct load_turn turn = {connection, 1, &lines, .each = 1, .wait_ms = PATIENCE_MS};
+    scene_search(scene, connection, band, &lines);
     load_run(&scene->node, &turn);
     work_lines_clear(&lines);
 }
 
 void scene_find_link(struct scene *scene)
 {
-    find_one(scene, &scene->link_band);
+    find_one(scene, 0, &scene->link_band);
     load_idle(&scene->node, LINK_MS);
 }
 
 void scene_find_block(struct scene *scene, size_t told)
 {
     load_mark(&scene->node);
-    find_one(scene, &scene->block_band);
+    find_one(scene, 0, &scene->block_band);
     load_await_told(&scene->node, told, PATIENCE_MS);
 }
 
@@ -275,6 +292,17 @@ void scene_fill_window(struct scene *scene)
         scene_find_link(scene);
     for (size_t i = 0; i < BLOCKS_LATE; i++)
         scene_find_block(scene, PAYEES);
+}
+
+void scene_fill_window_with_blocks(struct scene *scene)
+{
+    load_open(&scene->node, PAYEES, true, PATIENCE_MS);
+    for (size_t i = 0; i < PAYEES + BLOCKS_LATE; i++) {
+        load_mark(&scene->node);
+        find_one(scene, i % PAYEES, &scene->link_band);
+        load_await_told(&scene->node, PAYEES, PATIENCE_MS);
+        load_idle(&scene->node, POLL_MS);
+    }
 }
 
 void scene_search_empty_block(struct scene *scene, struct work_lines *lines)
@@ -313,15 +341,6 @@ void scene_fill_template(struct scene *scene)
     process_fail("no template has %d branches", BRANCHES);
 }
 
-// A line of the log begins with its time, 2026-01-31T12:00:59.999Z, which is less than a minute
-// ago.
-static double logged_ns(const char *line)
-{
-    double second = strtod(line + strlen("2026-01-31T12:00:"), nullptr);
-    int64_t ago_ms = (net_wall_clock(nullptr).ms - (int64_t)(second * 1000 + 0.5)) % 60000;
-    return bench_now_ns() - (double)ago_ms * 1e6;
-}
-
 struct daemon_times scene_daemon_times(const struct scene *scene)
 {
     char path[PROCESS_PATH_SIZE], line[512];
@@ -331,14 +350,14 @@ struct daemon_times scene_daemon_times(const struct scene *scene)
     FILE *log = fopen(path, "r");
     while (log != nullptr && fgets(line, sizeof line, log) != nullptr) {
         if (strstr(line, "new block") != nullptr) {
-            times = (struct daemon_times){.block_ns = logged_ns(line)};
+            times = (struct daemon_times){.block_ns = process_logged_ns(line)};
         } else if (times.template_ns <= 0 && strstr(line, "template sent") != nullptr) {
-            times.template_ns = logged_ns(line);
+            times.template_ns = process_logged_ns(line);
             transactions = strtoul(strrchr(line, '=') + 1, nullptr, 10);
         }
     }
-    if (transactions < TRANSACTIONS)
-        process_fail("the template has %lu transactions, not %d", transactions, TRANSACTIONS);
+    if (transactions < SCENE_TRANSACTIONS)
+        process_fail("the template has %lu transactions, not %d", transactions, SCENE_TRANSACTIONS);
     fclose(log);
     return times;
 }
@@ -391,4 +410,40 @@ void scene_say_job(const struct scene *scene)
            job->coinbase1_size + scene->node.connections[0].extranonce.first_size +
                scene->node.connections[0].extranonce.second_size + job->coinbase2_size,
            job->branches_count);
+}
+
+void scene_restart_node(struct scene *scene)
+{
+    // Most miners here send no shares. At this rate, they get no control during a measure.
+    static const char *const flags[] = {"--stratum-shares-per-minute", "1", nullptr};
+    scene->flags = flags;
+    scene_stop_node(scene);
+    scene_start_node(scene);
+    load_open(&scene->node, 1, false, PATIENCE_MS);
+}
+
+void scene_prepare_pool(struct scene *scene)
+{
+    if (!scene->node.never_sleeps) {
+        scene_restart_node(scene);
+        process_pin(scene->node_pid, true);
+        process_pin(scene->echo_pid, true);
+        process_pin(0, false);
+        scene->node.never_sleeps = scene->echo.never_sleeps = true;
+        scene_fill_window(scene);
+    }
+    scene_stop_relay(scene);
+    scene->node.users_per_address = 1;
+    scene->node.kind = LOAD_PLAIN;
+    load_close(&scene->node, 1);
+    load_close(&scene->echo, 0);
+    load_idle(&scene->node, SCENE_SETTLE_MS);
+}
+
+void scene_prepare_template(struct scene *scene)
+{
+    scene_prepare_pool(scene);
+    scene_find_block(scene, 1); // renews the empty job of the first connection
+    scene_fill_template(scene);
+    scene_check_job(scene);
 }

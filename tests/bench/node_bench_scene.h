@@ -10,9 +10,14 @@
 #include "tests/bench/node_bench_echo.h"
 #include "tests/bench/node_bench_load.h"
 #include "tests/bench/node_bench_process.h"
+#include "tests/bench/node_bench_servers.h"
 #include "tests/bench/node_bench_work.h"
 
+#define SCENE_TRANSACTIONS 4000
+#define SCENE_SETTLE_MS    BENCH_SIZE(500, 100) // until a server has finished what follows its turn
+
 struct scene {
+    enum server server; // the program that runs as the node
     const char *folder; // borrowed
     pid_t daemon_pid;
     pid_t node_pid; // 0 if it does not run
@@ -39,10 +44,17 @@ struct scene {
 // A file in the folder.
 void scene_path(const struct scene *scene, const char *name, char out[PROCESS_PATH_SIZE]);
 
-// Starts the daemon and the echo server, and makes the pool file. `folder` exists and is empty.
+// Starts no process. `folder` exists and is empty.
+void scene_init(struct scene *scene, const char *folder);
+// Starts the daemon and the echo server, and makes the pool file.
+void scene_start_devchain(struct scene *scene);
+// Both of these.
 void scene_open(struct scene *scene, const char *folder);
 // The processes end with the one that started them.
 void scene_close(struct scene *scene);
+
+// `flags` name the chain and the anchor, and are closed by nullptr.
+void scene_make_pool(const struct scene *scene, const char *const *flags);
 
 // A new node without a past; connections are opened by the caller.
 void scene_start_node(struct scene *scene);
@@ -63,6 +75,8 @@ void scene_find_link(struct scene *scene);
 void scene_find_block(struct scene *scene, size_t told);
 // Mines until the pool pays as many scripts as a coinbase takes, as one that has run for a while.
 void scene_fill_window(struct scene *scene);
+// The same on regtest, where each accepted share is a block.
+void scene_fill_window_with_blocks(struct scene *scene);
 // Finds a block without transactions, so that the next one has all. It is not sent yet.
 void scene_search_empty_block(struct scene *scene, struct work_lines *lines);
 // Also sends it, and waits until all connections have a job for the next block.
@@ -71,6 +85,14 @@ void scene_find_empty_block(struct scene *scene);
 bool scene_has_full_job(const struct scene *scene);
 // Waits and mines until the jobs have the branches of a full block.
 void scene_fill_template(struct scene *scene);
+
+// Replaces the node with a new one that has one connection.
+void scene_restart_node(struct scene *scene);
+// Leaves the first connection, which finds links and blocks, in a pool that has run for a while.
+// The servers are pinned to the first processor, and this process to the last.
+void scene_prepare_pool(struct scene *scene);
+// The same, and the jobs have all transactions.
+void scene_prepare_template(struct scene *scene);
 
 // Times of bench_now_ns, to a millisecond.
 struct daemon_times {
