@@ -34,7 +34,7 @@ KUBERNETES = [
     ("statefulset.kubernetes.io/pod-name:", "a session is valid at one pod only"),
     ("SHOAL_HTTP_PLAIN:", "an ingress in 100.64.0.0/10 would be refused"),
 ]
-UMBREL = "umbrel/shoal/docker-compose.yml"
+UMBREL = "umbrel/shoal-bitcoin/docker-compose.yml"
 LOGGING = "logging: {driver: json-file, options: {max-size: "
 NEEDS = [
     *(line(path, LOGGING, "Docker and podman limit a log with this driver")
@@ -48,6 +48,7 @@ NEEDS = [
     line(UMBREL, "shoal account add admin", "the password that Umbrel shows must sign in"),
     line(UMBREL, "SHOAL_STRATUM_ADDRESS:", "miners would be told the container's address"),
     line("start9/startos/main.ts", "mountDependency<BitcoinManifest>", "tsc must check the volume"),
+    line("start9/startos/main.ts", "volumes: ['public'] }", "bitcoind's volume main has wallets"),
     line("start9/startos/main.ts", "SHOAL_STRATUM_ADDRESS:", "StartOS may assign another port"),
     line("start9/startos/manifest/index.ts", "icon: 'assets/bitcoin.svg'", "start-cli opens it"),
     line("start9/assets/bitcoin.svg", "<svg", "start-cli packs this folder"),

@@ -8,7 +8,7 @@ from checks import Checks, run
 from preparing import NOTES, Copy
 
 SECOND, THIRD = "98.0.0", "98.0.1"
-APP = "node/packaging/umbrel/shoal/docker-compose.yml"
+APP = "node/packaging/umbrel/shoal-bitcoin/docker-compose.yml"
 # The real programs run in the end-to-end test slow/record_release.
 STAND_INS = {
     "node/packaging/install-packages": "#!/bin/sh\n",

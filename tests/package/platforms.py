@@ -36,6 +36,17 @@ const host = { bindings: { 3358: {
 require('./interfaces').minersAddress({ getHostInfo: async () => host, isInContext: true,
                                         onLeaveContext() {} }).then(console.log);
 """
+# Prints those of its arguments that satisfy the package's dependency on bitcoind.
+ACCEPTED_VERSIONS = """
+const { ExtendedVersion, VersionRange } = require('@start9labs/start-sdk');
+const accepted = ({ versionRange }) => process.argv.slice(1).filter(
+    (one) => ExtendedVersion.parse(one).satisfies(VersionRange.parse(versionRange)));
+require('./init').setDependencies({
+    setDependencies: async ({ dependencies }) => console.log(...accepted(dependencies[0])) });
+"""
+# The releases of bitcoin-core-startos before and with its volume "public".
+WITHOUT_PUBLIC = ["28.4:41", "29.4:9", "29.5:3", "30.4:3", "31.2:3"]
+WITH_PUBLIC = ["28.4:42", "29.5:4", "30.4:4", "31.2:4", "32.2:0"]
 
 Check = Callable[[str, bool, object], bool]
 Word = str | pathlib.Path
@@ -115,11 +126,30 @@ def second_pod(check: Check, shoal: pathlib.Path, folder: pathlib.Path) -> None:
             path.chmod(path.stat().st_mode | (0o2770 if path.is_dir() else 0o660))
 
 
+def field(file: pathlib.Path, name: str) -> str:
+    """The value of the first YAML key with this name, or an empty text."""
+    match = re.search(rf"^ *{name}: (\S+)", file.read_text(), re.MULTILINE)
+    return match[1] if match else ""
+
+
+def umbrel_store(check: Check) -> None:
+    """The rules are those of .agents/skills/umbrel-package-app in getumbrel/umbrel-apps."""
+    store = field(PACKAGING / "umbrel/umbrel-app-store.yml", "id")
+    for manifest in sorted(PACKAGING.glob("umbrel/*/umbrel-app.yml")):
+        app, name = manifest.parent, field(manifest, "id")
+        check(f"{app.name} has its folder's name as id, and the store's id in front",
+              name == app.name and name.startswith(f"{store}-"), name)
+        host = field(app / "docker-compose.yml", "APP_HOST")
+        check("Umbrel's proxy finds its container", host == f"{name}_node_1", host)
+        check("its data can move to another disk", field(manifest, "dataRoot") == "data", "")
+        icon = field(manifest, "icon").partition("/raw/HEAD/")[2]
+        check("its icon is a file of the repository", (PACKAGING.parents[1] / icon).is_file(), icon)
+
+
 def umbrel(check: Check, shoal: pathlib.Path, folder: pathlib.Path) -> None:
-    compose = (PACKAGING / "umbrel/shoal/docker-compose.yml").read_text()
+    compose = (PACKAGING / "umbrel/shoal-bitcoin/docker-compose.yml").read_text()
     script = re.findall(r"^      - \|\n((?:        .*\n)+)", compose, re.MULTILINE)[0]
-    user = re.findall(r"^defaultUsername: (.*)",
-                      (PACKAGING / "umbrel/shoal/umbrel-app.yml").read_text(), re.MULTILINE)[0]
+    user = field(PACKAGING / "umbrel/shoal-bitcoin/umbrel-app.yml", "defaultUsername")
     port, password = free_port(), "5e" * 32
     env = {**node_environment(shoal, folder / "umbrel", port), "SHOAL_SETUP_CODE": password}
     for start in ("first", "second"):
@@ -132,8 +162,8 @@ def umbrel(check: Check, shoal: pathlib.Path, folder: pathlib.Path) -> None:
 
 def umbrel_for_cash(check: Check) -> None:
     """The variables are those of bitcoin-cash-node/exports.sh in getumbrel/umbrel-apps."""
-    wanted = (PACKAGING / "umbrel/shoal/docker-compose.yml").read_text()
-    for old, new in (("shoal_node_1", "shoal-bitcoincash_node_1"), ("3358", "3360"),
+    wanted = (PACKAGING / "umbrel/shoal-bitcoin/docker-compose.yml").read_text()
+    for old, new in (("shoal-bitcoin_node_1", "shoal-bitcoincash_node_1"), ("3358", "3360"),
                      ("8437", "8438"), ("APP_BITCOIN_", "APP_BITCOIN_CASH_NODE_")):
         wanted = wanted.replace(old, new)
     app = PACKAGING / "umbrel/shoal-bitcoincash"
@@ -165,6 +195,10 @@ def start_os(check: Check, folder: pathlib.Path) -> None:
     said = run(*node, "-e", MINERS_ADDRESS, cwd=package)
     check("miners are told the port that StartOS has assigned",
           said.stdout == "192.168.1.20:50123\n", said.stdout)
+    run("node_modules/.bin/ncc", "build", "startos/init.ts", "-o", "init", cwd=package)
+    said = run(*node, "-e", ACCEPTED_VERSIONS, *WITHOUT_PUBLIC, *WITH_PUBLIC, cwd=package)
+    check("it needs a bitcoind that offers its cookie apart from the wallets",
+          said.stdout.split() == WITH_PUBLIC, said.stdout)
 
 
 def test(check: Check, shoal: pathlib.Path, folder: pathlib.Path) -> None:
@@ -172,5 +206,6 @@ def test(check: Check, shoal: pathlib.Path, folder: pathlib.Path) -> None:
     second_pod(check, shoal, folder)
     umbrel(check, shoal, folder)
     umbrel_for_cash(check)
+    umbrel_store(check)
     if has("npm", "make"):
         start_os(check, folder)

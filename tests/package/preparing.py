@@ -58,7 +58,8 @@ class Copy:
         for path, _, _ in self.passages:
             self.write(path, "".join(f"{old}\n" for at, old, _ in self.passages if at == path))
         for path in self.stores:
-            self.write(path, "repo: https://shoal.example/source\n")
+            self.write(path, "repo: https://shoal.example/source\n"
+                             "icon: https://shoal.example/raw/HEAD/node/web/icon.svg\n")
         self.write(self.contact, 'set(SHOAL_CONTACT "no contact <none@shoal.invalid>")\n')
 
     def read(self, path: str) -> str:
@@ -142,4 +143,6 @@ def check_prepare(checks: Checks, copy: Copy) -> None:
         text = copy.read(path)
         checks.check(f"{path} installs a download", "build-package" not in text and
                      "apt install ./shoal_VERSION_amd64.deb\n" in text, text)
+    icon = f"\nicon: {ADDRESS}/raw/HEAD/node/web/icon.svg\n"
+    checks.check("Umbrel's icon keeps its path", icon in copy.read(copy.stores[0]), icon)
     check_repeats(checks, copy)

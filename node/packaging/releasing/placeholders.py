@@ -11,7 +11,7 @@ from program import TOP
 
 CONTACT_FILE = "node/packaging/CMakeLists.txt"
 CONTACT = r'(?<=^set\(SHOAL_CONTACT ").*(?="\)$)'
-STORE_FILES = ["node/packaging/umbrel/shoal/umbrel-app.yml",
+STORE_FILES = ["node/packaging/umbrel/shoal-bitcoin/umbrel-app.yml",
                "node/packaging/umbrel/shoal-bitcoincash/umbrel-app.yml",
                "node/packaging/start9/startos/manifest/index.ts"]
 NO_ADDRESS = "https://shoal.example"
@@ -163,6 +163,7 @@ def fill_in(texts: dict[str, str], address: str, maintainer: str) -> dict[str, s
                  "restore it, or change it in node/packaging/releasing/placeholders.py too")
     for path in STORE_FILES:
         text = texts[path].replace(f"{NO_ADDRESS}/support", f"{address}/issues")
+        text = text.replace(f"{NO_ADDRESS}/raw/", f"{address}/raw/")
         texts[path] = re.sub(rf"{re.escape(NO_ADDRESS)}[/\w]*", address, text)
     texts[CONTACT_FILE], count = re.subn(CONTACT, maintainer, texts[CONTACT_FILE],
                                          flags=re.MULTILINE)

@@ -10,8 +10,11 @@ const current = VersionInfo.of({
 })
 export const versionGraph = VersionGraph.of({ current, other: [] })
 
-const setDependencies = sdk.setupDependencies(async () => ({
-  bitcoind: { kind: 'running', versionRange: '>=28.4:14', healthChecks: ['bitcoind'] },
+// Each major version of Bitcoin Core got the volume "public" in a release of its own.
+const versionRange =
+  '(>=28.4:42 && <29:0) || (>=29.5:4 && <30:0) || (>=30.4:4 && <31:0) || >=31.2:4'
+export const setDependencies = sdk.setupDependencies(async () => ({
+  bitcoind: { kind: 'running', versionRange, healthChecks: ['bitcoind'] },
 }))
 
 export const actions = sdk.Actions.of().addAction(showSetupCode)

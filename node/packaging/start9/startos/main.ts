@@ -7,7 +7,7 @@ const DATA = '/var/lib/shoal'
 const BITCOIND = '/mnt/bitcoind'
 
 // The part of the manifest of bitcoin-core-startos that all versions of our range have.
-type BitcoinManifest = T.SDKManifest & { id: 'bitcoind'; volumes: ['main'] }
+type BitcoinManifest = T.SDKManifest & { id: 'bitcoind'; volumes: ['public'] }
 
 export const main = sdk.setupMain(async ({ effects }) => {
   const setupCode = await store.read((s) => s.setupCode).const(effects)
@@ -22,10 +22,10 @@ export const main = sdk.setupMain(async ({ effects }) => {
   const miners = await minersAddress(effects)
   const mounts = sdk.Mounts.of()
     .mountVolume({ volumeId: 'main', subpath: null, mountpoint: DATA, readonly: false })
-    // Contains bitcoind's cookie.
+    // Has a copy of bitcoind's cookie. Never mount its volume "main", which has the wallets.
     .mountDependency<BitcoinManifest>({
       dependencyId: 'bitcoind',
-      volumeId: 'main',
+      volumeId: 'public',
       subpath: null,
       mountpoint: BITCOIND,
       readonly: true,

@@ -1,5 +1,7 @@
 manifestVersion: 1
 id: shoal-bitcoincash
+storage:
+  dataRoot: data
 category: crypto
 name: shoal for Bitcoin Cash
 version: "0.9.0"
@@ -31,10 +33,12 @@ dependencies:
 repo: https://shoal.example/source
 support: https://shoal.example/support
 port: 3359
-gallery: []
+icon: https://shoal.example/raw/HEAD/node/web/icon.svg
+gallery:
+  - https://shoal.example/raw/HEAD/docs/pictures/dashboard.png
 path: ""
 defaultUsername: admin
 defaultPassword: ""
 deterministicPassword: true
 submitter: The shoal developers
-submission: https://shoal.example/submission
+submission: https://shoal.example/source

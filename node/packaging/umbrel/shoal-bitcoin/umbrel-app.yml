@@ -1,5 +1,7 @@
 manifestVersion: 1
-id: shoal
+id: shoal-bitcoin
+storage:
+  dataRoot: data
 category: bitcoin
 name: shoal
 version: "0.9.0"
@@ -30,10 +32,12 @@ dependencies:
 repo: https://shoal.example/source
 support: https://shoal.example/support
 port: 3357
-gallery: []
+icon: https://shoal.example/raw/HEAD/node/web/icon.svg
+gallery:
+  - https://shoal.example/raw/HEAD/docs/pictures/dashboard.png
 path: ""
 defaultUsername: admin
 defaultPassword: ""
 deterministicPassword: true
 submitter: The shoal developers
-submission: https://shoal.example/submission
+submission: https://shoal.example/source

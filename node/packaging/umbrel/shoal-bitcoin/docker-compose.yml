@@ -3,7 +3,7 @@ version: "3.7"
 services:
   app_proxy:
     environment:
-      APP_HOST: shoal_node_1
+      APP_HOST: shoal-bitcoin_node_1
       APP_PORT: 8080
       # Tools for public-pool, such as Home Assistant and BTClock, cannot sign in to Umbrel.
       PROXY_AUTH_WHITELIST: "/api/client/*,/api/pool,/api/network"

@@ -1,0 +1,3 @@
+# The id of each app must begin with this id and a dash.
+id: shoal
+name: shoal
