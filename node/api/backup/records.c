@@ -88,7 +88,7 @@ static const enum record_side sides[RECORD_KINDS_COUNT] = {
     [RECORD_RESTORED] = SIDE_BACKUP,
     [RECORD_FORGOTTEN] = SIDE_BACKUP,
     [RECORD_EFFICIENCY] = SIDE_BACKUP,
-    [RECORD_CREDIT_WATCH] = SIDE_BACKUP,
+    [RECORD_CREDIT_WATCH] = SIDE_NEWS, // each rest is reported, so this side has the latest one
     [RECORD_DAMAGE] = SIDE_BACKUP,
     [RECORD_REPAIRED] = SIDE_BACKUP,
 };

@@ -140,6 +140,25 @@ WORLD_TEST(first_strike_warns_and_the_second_begins_a_rest_until_rejoin)
     lasting_end("not_credited", &lasting);
 }
 
+WORLD_TEST(restore_of_an_earlier_backup_keeps_the_rest)
+{
+    struct credit_stage stage = begin(world, true, "");
+    struct shoal *node = stage.own.node;
+    mine_slots(&stage, 5);
+    shoal_run(node, "backup %s.saved", shoal_data(node));
+    erase_work(&stage);
+    erase_work(&stage);
+    assert_rests_solo(&stage);
+
+    shoal_stop(node);
+    shoal_run(node, "restore %s.saved --replace", shoal_data(node));
+    scene_start(&stage.own);
+    world_advance(world, 3 * MINUTE);
+    assert_int_equal(integer_at(status_of(&stage), "credit.strikes"), 2);
+    assert_rests_solo(&stage);
+    assert_int_equal(warnings(&stage), 2);
+}
+
 WORLD_TEST(rest_uses_a_foreign_pool_but_no_public_node_and_ends_after_a_window)
 {
     struct foreign_pool *foreign = foreign_pool_new(world, "foreign");
