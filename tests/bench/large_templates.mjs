@@ -16,20 +16,22 @@ import { Rig, steadyPool } from '../e2e/lib/rig.mjs';
 import { Node } from '../e2e/lib/shoal.mjs';
 import { benchSize } from './sizes.mjs';
 
-const MEMORY_MB = 200; // as in the README
-const LARGEST_MB = 220; // with twice the daemon's default size, as in daemon-rpc.md
+// The memory that docs/reference/platforms.md states: usually, and with large templates.
+const USUAL_MB = 200, LARGE_MB = 350;
+// This node's share-chain is empty. A full one, of 15 days and 1000 addresses, takes this much.
+const SHARE_CHAIN_MB = 90;
 const BLOCKS = benchSize(12, 2); // more than a miner has jobs
 const ADDRESS = 'bchreg:qz693kls2hz9clfx9fxwfkn8359qwxdejqcxmmndfh';
 const CASES = [
-    { mb: 4, txSize: 220, mined: 'whole' },
-    { mb: 4, txSize: 65, mined: 'whole' },
+    { mb: 4, txSize: 220, mined: 'whole', memoryMb: USUAL_MB },
+    { mb: 4, txSize: 65, mined: 'whole', memoryMb: USUAL_MB },
     { mb: 4, txSize: 65, mined: 'whole', hasLongpoll: true },
     { mb: 8.3, txSize: 127, mined: 'whole' }, // the most that fits
     { mb: 8.3, txSize: 127, mined: 'whole', hasLongpoll: true },
     { mb: 6.5, txSize: 65, mined: 'trimmed' },
     { mb: 16, txSize: 220, mined: 'trimmed' },
-    { mb: 32, txSize: 220, mined: 'trimmed', memoryMb: LARGEST_MB },
-    { mb: 32, txSize: 185, mined: 'trimmed', memoryMb: LARGEST_MB }, // the most that is parsed
+    { mb: 32, txSize: 220, mined: 'trimmed' },
+    { mb: 32, txSize: 185, mined: 'trimmed' }, // the most that is parsed
     { mb: 32, txSize: 65, mined: 'empty' },
 ];
 
@@ -71,7 +73,7 @@ async function longestTurnMs(port) {
 }
 
 async function measure(daemon, pool,
-                       { mb, txSize, mined, hasLongpoll = false, memoryMb = MEMORY_MB }) {
+                       { mb, txSize, mined, hasLongpoll = false, memoryMb = LARGE_MB }) {
     const name = `${mb}-${txSize}${hasLongpoll ? '-longpoll' : ''}`;
     const count = Math.floor(1e6 * mb / txSize);
     const relay = await FillingRelay.open(daemon.port);
@@ -106,7 +108,7 @@ async function measure(daemon, pool,
         `${((loopMs() - before) / BLOCKS).toFixed()} ms | ${await longestTurnMs(port)} ms |`;
     checkEqual(`${name}: transactions that are mined`,
                { 0: 'empty', [count]: 'whole' }[template.transactions] ?? 'trimmed', mined);
-    check(`${name}: memory`, peak <= memoryMb, `${peak} MB`);
+    check(`${name}: memory`, peak <= memoryMb - SHARE_CHAIN_MB, `${peak} MB`);
     await node.process.stop();
     relay.close();
     return row;

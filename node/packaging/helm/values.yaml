@@ -31,5 +31,6 @@ minersTls: ""
 minersServiceType: LoadBalancer
 # For a pool with the default parameters. One of version 1 or 2 needs up to 20Gi and 4Gi.
 storage: 10Gi
-memory: 256Mi
+# Enough for the largest templates of Bitcoin Cash, or for 1,000 logins at fall-back pools.
+memory: 512Mi
 cpu: 250m

@@ -107,7 +107,7 @@ spec:
           readinessProbe:
             httpGet: {path: /readyz, port: dashboard}
           resources:
-            requests: {cpu: 250m, memory: 256Mi}
+            requests: {cpu: 250m, memory: 512Mi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
