@@ -203,8 +203,9 @@ const struct command command_table[] = {
                     "ADDRESS, shows its past payments by month, in each coin. " ADDRESS_HELP
                     "\n\n--csv lists each payment with its date, block and amount. Without "
                     "ADDRESS, the file covers everyone who has mined at this node.\n\nOnly blocks "
-                    "that the full node has accepted count. Any gaps in the records are reported "
-                    "on standard error, and at the end of a spreadsheet file.",
+                    "that the full node has accepted count, or without a full node those that "
+                    "are mature. Any gaps in the records are reported on standard error, and at "
+                    "the end of a spreadsheet file.",
      .examples = "# See what an address has been paid\n"
                  "shoal payouts ADDRESS\n"
                  "# Save a year's payments for your tax return\n"
