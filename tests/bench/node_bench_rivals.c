@@ -16,12 +16,14 @@
 #define LIMIT_MS     15000 // for a round
 #define BATCH        8     // DATUM's queue of new connections holds ten
 #define SPARE        24    // connections that a rival may have beyond those of the measure
+#define LINK_BLOCKS  3     // see find_link, which adds two
 #define SETTLE_TRIES 8
 #define IDLE_SHARE   0.25 // of the processor
 
 // Each scene has a process of its own.
 static struct bitcoind bitcoind;
-static struct tap tap;
+static struct tap *tap;
+static size_t blocks_since_link;
 
 bool rivals_are_named(void)
 {
@@ -65,22 +67,31 @@ static bool await_full_jobs(struct load *load)
 }
 
 // After five blocks without a link, shoal's jobs would have only one payout. On regtest a link is a
-// block, so it must be found on an empty job, or it would clear the mempool.
-static void keep_payouts(struct scene *scene)
+// block, so it must be found on an empty job, or it would clear the mempool. A further block whose
+// template is held back brings such a job.
+static void find_link(struct scene *scene)
 {
-    if (scene->server != SERVER_SHOAL || scene->node.connections[0].first_job.branches_count > 0)
-        return;
+    load_mark(&scene->node);
+    tap->holds_templates = true;
+    int order = bitcoind_order_block(&bitcoind);
+    load_await_told(&scene->node, scene->node.count, TURN_MS);
+    tap->holds_templates = false;
+    close(order);
+    await_full_jobs(&scene->node);
     scene_find_empty_block(scene);
     await_full_jobs(&scene->node);
     settle(scene);
+    blocks_since_link = 0;
 }
 
 // False if some miners have no job with transactions in time.
 static bool announce_block(struct scene *scene)
 {
-    keep_payouts(scene);
+    if (scene->server == SERVER_SHOAL && blocks_since_link == LINK_BLOCKS)
+        find_link(scene);
+    blocks_since_link++;
     load_mark(&scene->node);
-    *tap.template_ns = 0;
+    tap->template_ns = 0;
     int order = bitcoind_order_block(&bitcoind);
     bool is_finished = await_full_jobs(&scene->node);
     close(order);
@@ -92,7 +103,7 @@ static void start_daemon(struct scene *scene, const char *flag)
     bitcoind_start(&bitcoind, scene->folder, flag);
     scene->daemon_pid = bitcoind.pid;
     tap = tap_start(bitcoind.port);
-    scene->daemon_port = tap.port;
+    scene->daemon_port = tap->port;
 }
 
 static void start_shoal(struct scene *scene)
@@ -189,7 +200,7 @@ static void time_block(struct scene *scene, struct sample *samples)
     const struct load *load = &scene->node;
     begin_turn(scene);
     bool is_finished = announce_block(scene);
-    double block_ns = bitcoind_block_ns(&bitcoind), template_ns = *tap.template_ns;
+    double block_ns = bitcoind_block_ns(&bitcoind), template_ns = tap->template_ns;
     double told_ns = load->told_count == load->count ? load->told_last_ns : HUGE_VAL;
     double full_ns = is_finished ? load->full_last_ns : HUGE_VAL;
     if (is_finished && template_ns < block_ns)

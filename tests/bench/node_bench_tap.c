@@ -20,7 +20,7 @@ enum end { SERVER, DAEMON, ENDS };
 
 struct pair {
     struct pollfd ends[ENDS];
-    _Atomic double *template_ns;
+    struct tap *tap;
     size_t answer_size; // since the last request
     double answer_ns;
 };
@@ -31,8 +31,10 @@ static void note_answer(struct pair *pair, size_t size)
     if (pair->answer_size == 0)
         pair->answer_ns = bench_now_ns();
     if (pair->answer_size < TEMPLATE_MIN && pair->answer_size + size >= TEMPLATE_MIN)
-        atomic_compare_exchange_strong(pair->template_ns, &none, pair->answer_ns);
+        atomic_compare_exchange_strong(&pair->tap->template_ns, &none, pair->answer_ns);
     pair->answer_size += size;
+    while (pair->answer_size >= TEMPLATE_MIN && pair->tap->holds_templates)
+        process_wait_ms(1);
 }
 
 // False if either end has closed.
@@ -65,12 +67,12 @@ static void *serve_pair(void *context)
     return nullptr;
 }
 
-[[noreturn]] static void serve(int listener, uint16_t daemon_port, _Atomic double *template_ns)
+[[noreturn]] static void serve(int listener, uint16_t daemon_port, struct tap *tap)
 {
     for (;;) {
         pthread_t thread;
         struct pair *pair = memory_new(1, sizeof *pair);
-        pair->template_ns = template_ns;
+        pair->tap = tap;
         pair->ends[SERVER] = (struct pollfd){accept(listener, nullptr, nullptr), POLLIN, 0};
         pair->ends[DAEMON] = (struct pollfd){process_connect(daemon_port), POLLIN, 0};
         if (pair->ends[SERVER].fd < 0 || pair->ends[DAEMON].fd < 0 ||
@@ -80,15 +82,15 @@ static void *serve_pair(void *context)
     }
 }
 
-struct tap tap_start(uint16_t daemon_port)
+struct tap *tap_start(uint16_t daemon_port)
 {
-    struct tap tap = {.template_ns = mmap(nullptr, sizeof *tap.template_ns, PROT_READ | PROT_WRITE,
-                                          MAP_SHARED | MAP_ANONYMOUS, -1, 0)};
-    int listener = process_bind(&tap.port);
-    if (tap.template_ns == MAP_FAILED || listen(listener, SOMAXCONN) != 0)
+    struct tap *tap =
+        mmap(nullptr, sizeof *tap, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    int listener = tap != MAP_FAILED ? process_bind(&tap->port) : -1;
+    if (listener < 0 || listen(listener, SOMAXCONN) != 0)
         process_fail("the tap cannot start");
     if (process_fork_bound() == 0)
-        serve(listener, daemon_port, tap.template_ns);
+        serve(listener, daemon_port, tap);
     close(listener);
     return tap;
 }

@@ -5,14 +5,15 @@
 
 #include <stdint.h>
 
+// In memory that is shared with the process that forwards.
 struct tap {
     uint16_t port;
     // The time of bench_now_ns at the first byte of the first template since this was set to 0.
-    // The memory is shared with the process that forwards.
-    _Atomic double *template_ns;
+    _Atomic double template_ns;
+    _Atomic bool holds_templates;
 };
 
 // The process ends with the calling one.
-struct tap tap_start(uint16_t daemon_port);
+struct tap *tap_start(uint16_t daemon_port);
 
 #endif
