@@ -31,6 +31,7 @@
 // - When a put leaves the index, results of late reads that were fetched before its commit are
 //   dropped. They would show the value that the put has replaced.
 // - No put is added, and nothing is freed, during a walk, whose visitor borrows keys and values.
+#include "node/base/private.h"
 #include "sharechain/store/store.h"
 
 #include <assert.h>
@@ -253,7 +254,8 @@ static enum store_health lmdb_health(const struct store *store)
 static void describe_trouble(const struct store_lmdb *lmdb, unsigned limit_ms, struct error *error)
 {
     int trouble = lmdb_writer_trouble(lmdb->writer, limit_ms);
-    const char *folder = lmdb_committer_directory(lmdb->committer);
+    const struct error marked = private_value("%s", lmdb_committer_directory(lmdb->committer));
+    const char *folder = marked.text;
     if (trouble == 0)
         error_clear(error);
     else if (lmdb_result_is_full(trouble))

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 #include "node/base/memory.h"
+#include "node/base/private.h"
 #include "node/base/thread.h"
 #include "sharechain/store/lmdb_committer_state.h"
 #include "sharechain/store/lmdb_read_ahead.h"
@@ -139,7 +140,9 @@ static bool fail_open(struct lmdb_committer *committer, int result, struct error
     if (!lmdb_result_is_full(result))
         return lmdb_result_describe(result, committer->data_path, error);
     lmdb_file_list_old(committer);
-    return lmdb_committer_describe_full(committer, result, error);
+    lmdb_committer_describe_full(committer, result, error);
+    private_unmark(error->text); // it ends a start or a command, so visitors never read it
+    return false;
 }
 
 // A shared file belongs to another process or to a backup, so LMDB does not open it yet.

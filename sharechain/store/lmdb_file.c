@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
+#include "node/base/private.h"
 #include "sharechain/store/copy.h"
 #include "sharechain/store/lmdb_committer_state.h"
 
@@ -229,7 +230,8 @@ void lmdb_file_list_old(struct lmdb_committer *committer)
 
 bool lmdb_committer_describe_full(struct lmdb_committer *committer, int result, struct error *error)
 {
-    const char *folder = committer->lock.path;
+    const struct error marked = private_value("%s", committer->lock.path);
+    const char *folder = marked.text;
     uint64_t bytes = committer->rescue_bytes;
     if (bytes > 0)
         error_set(error,

@@ -29,6 +29,7 @@ static const struct schema epoch_schema = SCHEMA(window_view, epoch_columns);
 struct found_row {
     struct ledger_block block;
     const char *fate;
+    struct view_quote reason;
     struct view_maturity maturity;
     double luck;
     bool is_aux, has_window;
@@ -53,7 +54,7 @@ static const struct column found_columns[] = {
     COLUMN("fate", found_row, fate, TEXT,
            "Best answer of the coin daemons or of the lender, such as accepted; null: none yet.",
            .null = IF_UNSET),
-    COLUMN("reason", found_row, block.find.reason, TEXT,
+    COLUMN("reason", found_row, reason.text, TEXT,
            "Reason of the daemon for a rejected block; null: none.", .null = IF_ZERO),
     INLINE(found_row, maturity, document_maturity_schema),
     COLUMN("luck", found_row, luck, ESTIMATE, LUCK_DOC, .null = IF_UNSET, .head = "luck"),
@@ -71,6 +72,7 @@ static void put_found_block(struct sink *sink, const struct ledger_block *block)
     struct found_row row = {
         .block = *block,
         .fate = block->find.has_fate ? block_fate_text(block->find.fate) : nullptr,
+        .reason = view_quote(block->find.reason),
         .maturity = view_maturity(sources->view, block),
         .luck = ledger_is_pool_block(block) ? luck_of(block) : NAN,
         .is_aux = block->coin == COIN_AUX,

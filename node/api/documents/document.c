@@ -198,7 +198,9 @@ static void write_json(const struct document_sources *sources, struct document_c
     struct sink sink =
         api_answer_begin(&call->document->route, view_now(sources->view), &writer, sources);
     const struct sink_format for_visitors = document_visitors_format();
-    if (call->document->has_private_part && !document_is_private(call))
+    // The cache gives all readers the same answer of a public document without a private part.
+    bool is_for_all = call->document->route.role == API_PUBLIC && !call->document->has_private_part;
+    if (is_for_all || !document_is_private(call))
         sink.format = &for_visitors;
     if (call->document->put != nullptr)
         call->document->put(sources, call, &sink);

@@ -96,8 +96,7 @@ bool document_set(struct document_call *call, const char *name, const char *text
 enum found document_attempt(const struct document_sources *sources, struct document_call *call,
                             struct document_progress *progress, struct buffer *out);
 
-// As sink_json, but hides each URL, absolute path and name of a refused device in a text. A URL
-// alone becomes empty. Documents with a private part use it.
+// As sink_json, but hides the private parts of texts (base/private.h).
 struct sink_format document_visitors_format(void);
 
 // For writers: the value of a parameter, which must be one of the document's.

@@ -2,6 +2,7 @@
 #include <string.h>
 #include "node/api/documents/parts.h"
 #include "node/notify/messages/history.h"
+#include "node/notify/messages/old_text.h"
 #include "node/notify/notify.h"
 #include "node/view/problems/kinds.h"
 
@@ -58,8 +59,11 @@ static bool put_entry(void *visitor, const struct history_entry *entry)
         return false;
     }
     struct notified_row row = {*entry, entry->kind->name, notify_level_text(entry->kind->level)};
-    if (!walk->page->is_private)
+    if (!walk->page->is_private) {
         row.entry.text[strlen(entry->text) - entry->private_size] = '\0';
+        old_text_mark(row.entry.title, sizeof(row.entry.title));
+        old_text_mark(row.entry.text, sizeof(row.entry.text));
+    }
     SINK_PUT(walk->sink, &row);
     return true;
 }

@@ -6,6 +6,7 @@
 #include <string.h>
 #include "node/base/encoding/hex.h"
 #include "node/base/encoding/plain_text.h"
+#include "node/base/private.h"
 
 // Bytes are converted to hex in pieces of this size.
 #define HEX_PIECE 256
@@ -57,7 +58,8 @@ static size_t write_character(struct buffer *out, const char *at, size_t left)
     uint32_t code;
     size_t size = utf8_read(at, left, &code);
     if (size == 0) {
-        write_text(out, "\\ufffd"); // invalid UTF-8 must not make the document invalid
+        if (!private_is_mark(*at))
+            write_text(out, "\\ufffd"); // invalid UTF-8 must not make the document invalid
         return 1;
     }
     if (is_control(code)) {

@@ -8,6 +8,7 @@
 #include <time.h>
 #include "node/base/bytes.h"
 #include "node/base/json/json.h"
+#include "node/base/private.h"
 #include "node/base/telemetry/log_warnings.h"
 #include "node/base/memory.h"
 
@@ -142,9 +143,14 @@ static void write_value(struct json_writer *writer, const char *name, const stru
 {
     switch (field->kind) {
     case LOG_FIELD_TEXT: {
-        const char *text = field->value.text != nullptr ? field->value.text : "";
-        size_t size = bounded_size(text, TEXT_SIZE_MAX);
-        *cut |= text[size] != '\0';
+        const char *marked = field->value.text != nullptr ? field->value.text : "";
+        size_t size = bounded_size(marked, TEXT_SIZE_MAX);
+        *cut |= marked[size] != '\0';
+        char text[TEXT_SIZE_MAX + 1];
+        memcpy(text, marked, size);
+        text[size] = '\0';
+        private_unmark(text);
+        size = strlen(text);
         if (name == nullptr && is_plain(text, size))
             write_bytes(writer->out, text, size);
         else

@@ -3,6 +3,7 @@
 #include <stdint.h>
 #include <string.h>
 #include "node/base/encoding/plain_text.h"
+#include "node/base/private.h"
 
 #define ACCENTS_MAX  2 // per character; more would cover neighbouring lines
 #define DISTANCE_MAX 48
@@ -40,6 +41,10 @@ void text_write_safe(struct buffer *out, const char *text)
 {
     size_t accents = ACCENTS_MAX; // an accent needs a character before it
     while (*text != '\0') {
+        if (private_is_mark(*text)) {
+            text++;
+            continue;
+        }
         struct text_character character = next_character(text);
         accents = utf8_is_accent(character.code) ? accents + 1 : 0;
         if (!character.is_valid || utf8_is_hidden(character.code) || accents > ACCENTS_MAX)

@@ -7,7 +7,7 @@
 #include <stddef.h>
 #include "node/base/bytes.h"
 
-// Appends text as safe text.
+// Appends text as safe text, without the marks of base/private.h.
 void text_write_safe(struct buffer *out, const char *text);
 // Width of safe text in terminal columns.
 size_t text_width(const char *text);

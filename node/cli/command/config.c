@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <unistd.h>
+#include "node/base/private.h"
 #include "node/cli/command/line.h"
 #include "node/cli/command/text.h"
 #include "node/client/node_client.h"
@@ -19,6 +20,7 @@ static void warn_of_cookie(const char *key, const char *path, const struct chain
     if (path[0] == '\0' || access(path, R_OK) == 0)
         return;
     cookie_describe_unread(params, path, errno, &problem);
+    private_unmark(problem.text);
     fprintf(stderr, "shoal: warning: %s: %s\n", key, problem.text);
 }
 

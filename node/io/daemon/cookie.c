@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 #include "node/base/memory.h"
+#include "node/base/private.h"
 #include "node/config/values/text_file.h"
 #include "node/io/daemon/conf.h"
 #include "node/io/daemon/conf_file.h"
@@ -16,7 +17,9 @@ void cookie_describe_unread(const struct chain_params *params, const char *path,
     bool has_options =
         params == nullptr || params->daemon_rpc_option != nullptr; // devchain has flags
     bool has_perms = params != nullptr && params->daemon_has_cookie_perms;
-    error_set(error, "cannot read the cookie file \"%.120s\" (%s): ", path, strerror(reason));
+    error_set(error,
+              "cannot read the cookie file %s (%s): ", private_value("\"%.120s\"", path).text,
+              strerror(reason));
     if (reason != EACCES && reason != EPERM)
         error_append(error, "correct the path or start %s%s", name,
                      has_options ? "; if it has an rpcpassword it writes no cookie file, and the "
@@ -82,13 +85,13 @@ static void take_file(struct cookie *cookie, const char *bytes, size_t size)
     bool is_taken =
         text_file_decode(bytes, size, &plain, &wrong) &&
         (is_conf ? take_settings : take_line)(cookie, (struct text_span){text, plain.size}, &wrong);
+    const struct error path = private_value("\"%.150s\"", cookie->path);
     if (error_is_set(&wrong))
-        error_set_code(&cookie->error, wrong.code, "cookie file \"%.150s\": %s", cookie->path,
-                       wrong.text);
+        error_set_code(&cookie->error, wrong.code, "cookie file %s: %s", path.text, wrong.text);
     else if (!is_taken)
         error_set(&cookie->error,
-                  "cookie file \"%.150s\" does not contain %s: check that it is the one that %s %s",
-                  cookie->path, is_conf ? "rpcpassword" : "user:password",
+                  "cookie file %s does not contain %s: check that it is the one that %s %s",
+                  path.text, is_conf ? "rpcpassword" : "user:password",
                   cookie->params->daemon_product, is_conf ? "reads" : "writes");
     memory_free_secret(text, plain.size);
 }
@@ -117,7 +120,8 @@ static void describe_search(struct cookie *cookie, char paths[][COOKIE_PATH_SIZE
               "cookie file fits (tried");
     for (size_t i = 0; i < LOCAL_OWN_COOKIE; i++) {
         const char *shown = is_configuration(paths[i]) ? strrchr(paths[i], '/') + 1 : paths[i];
-        error_append(&cookie->error, "%s %.*s", i == 0 ? "" : ",", i == 0 ? 100 : 50, shown);
+        error_append(&cookie->error, "%s %s", i == 0 ? "" : ",",
+                     private_value("%.*s", i == 0 ? 100 : 50, shown).text);
     }
     const char *key = local_config_key(cookie->params);
     error_append(&cookie->error,

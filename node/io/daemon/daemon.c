@@ -5,6 +5,7 @@
 #include "node/base/addresses/url.h"
 #include "node/base/limits.h"
 #include "node/base/memory.h"
+#include "node/base/private.h"
 #include "node/coin/test_networks.h"
 #include "node/io/daemon/conf.h"
 
@@ -12,6 +13,12 @@
 // without one. After this pause, the probes need the rest of a minute to try all cookie files.
 #define LOGIN_PAUSE_MS 45000
 #define DETAIL_SIZE    256 // of libcurl's messages
+
+static void show_url(struct daemon_client *client)
+{
+    int size_max = (int)(sizeof(client->shown) - sizeof(PRIVATE_MARKS));
+    strcpy(client->shown, private_value("%.*s", size_max, client->url.url).text);
+}
 
 bool daemon_client_init(struct daemon_client *client, const struct backend_daemon_config *config,
                         const struct chain_params *params, struct error *error)
@@ -26,11 +33,11 @@ bool daemon_client_init(struct daemon_client *client, const struct backend_daemo
                          "http://127.0.0.1:%u",
                          params->daemon_product, (unsigned)params->rpc_port);
     }
-    snprintf(client->shown, sizeof(client->shown), "%.127s", client->url.url);
+    show_url(client);
     client->program = program_guess(params, client->url.url);
     client->needs_conf = config->is_local;
     client->remote_advice = "";
-    snprintf(client->usual_url, sizeof(client->usual_url), "%.31s", client->shown);
+    snprintf(client->usual_url, sizeof(client->usual_url), "%.31s", client->url.url);
     const char *password = config->password != nullptr ? config->password : "";
     bool has_cookie_file = config->cookie_file != nullptr && config->cookie_file[0] != '\0';
     bool has_user = config->user != nullptr && config->user[0] != '\0';
@@ -161,11 +168,11 @@ static void describe_failure(const struct daemon_client *client, const struct ht
             error,
             "TLS connection to %s failed (%s); if the port has no TLS, use http:// (bchd and btcd "
             "then need notls=1)",
-            url, detail);
+            url, private_value("%s", detail).text);
         break;
     case HTTP_PROXY_FAILED:
     case HTTP_FAILED:
-        error_set(error, "call to %s failed: %s", url, detail);
+        error_set(error, "call to %s failed: %s", url, private_value("%s", detail).text);
         break;
     }
 }
@@ -329,11 +336,10 @@ static void continue_call(struct daemon_call *call, const struct error *error)
 
 static void describe_blocked(const struct daemon_client *client, struct error *error)
 {
-    error_set(
-        error,
-        "the cookie file \"%.150s\" does not respond: check its disk or network mount; a pipe "
-        "needs a writer",
-        client->cookie_file);
+    error_set(error,
+              "the cookie file %s does not respond: check its disk or network mount; a pipe "
+              "needs a writer",
+              private_value("\"%.150s\"", client->cookie_file).text);
 }
 
 // data: a struct cookie, or nullptr if the file could not be read in time.
@@ -435,7 +441,7 @@ static bool retry_pasted_login(struct daemon_call *call)
 static void move_to(struct daemon_client *client, const char *url, bool is_other)
 {
     snprintf(client->url.url, sizeof(client->url.url), "%s", url);
-    snprintf(client->shown, sizeof(client->shown), "%.127s", url);
+    show_url(client);
     client->is_at_other = is_other;
 }
 
@@ -546,12 +552,13 @@ void daemon_describe_rule(const struct daemon_client *client, const char *rule, 
         error_set(error,
                   "%s is not on %s: it requires the consensus rule \"%s\"; write the URL of %s "
                   "on that chain",
-                  client->shown, client->params->name, rule, client->program.name);
+                  client->shown, client->params->name, private_foreign(rule).text,
+                  client->program.name);
     else
         error_set(error,
                   "%s requires the consensus rule \"%s\", which this version of shoal does not "
                   "support: update shoal, or use %s on the pool's chain",
-                  client->shown, rule, client->program.name);
+                  client->shown, private_foreign(rule).text, client->program.name);
 }
 
 void daemon_describe_reply(const struct daemon_client *client, int status, const char *method,
@@ -559,6 +566,7 @@ void daemon_describe_reply(const struct daemon_client *client, int status, const
 {
     const char *name = client->program.name;
     const char *url = client->shown;
+    const struct error message = private_foreign(reply == nullptr ? "" : reply->message);
     char rule[RPC_RULE_SIZE];
     if (reply == nullptr)
         error_set(
@@ -568,7 +576,7 @@ void daemon_describe_reply(const struct daemon_client *client, int status, const
             url, method, status, name, (unsigned)client->program.port, tls_advice(client));
     else if (reply->code == RPC_WARMING_UP)
         error_set(error, "the full node at %s is starting: %s" BACKEND_STOP_ADVICE, url,
-                  reply->message);
+                  message.text);
     else if (reply->code == RPC_KNOTS_EXPIRED)
         error_set(error, "Bitcoin Knots at %s has expired: replace it with Bitcoin Core", url);
     else if (reply->code == RPC_EXPIRED) // its message suggests mining on by old rules
@@ -579,17 +587,17 @@ void daemon_describe_reply(const struct daemon_client *client, int status, const
                       : "");
     else if (reply->code == RPC_STILL_SYNCING)
         error_set(error, "%s at %s is still downloading the chain (%s): wait until it has synced",
-                  name, url, reply->message);
+                  name, url, message.text);
     else if (reply->code == RPC_NOT_CONNECTED)
         error_set(error, "%s at %s has no peers (%s): check its network connection", name, url,
-                  reply->message);
+                  message.text);
     else if (reply->code == RPC_METHOD_NOT_FOUND)
         error_set(error, "%s does not support %s: use a full node of this coin with mining RPC",
                   url, method);
     else if (rpc_read_rule(reply, rule))
         daemon_describe_rule(client, rule, error);
     else
-        error_set(error, "%s at %s rejected %s: %s (code %lld)", name, url, method, reply->message,
+        error_set(error, "%s at %s rejected %s: %s (code %lld)", name, url, method, message.text,
                   (long long)reply->code);
 }
 

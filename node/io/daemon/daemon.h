@@ -20,7 +20,7 @@ struct daemon_client {
     struct daemon_program program; // a guess until the daemon has named itself
     int64_t connect_timeout_ms;
     struct http_url url;                // with the current user and password
-    char shown[128];                    // the URL for messages, truncated if it is long
+    char shown[128];                    // the URL for messages: cut if long, and marked as private
     char cookie_file[COOKIE_PATH_SIZE]; // empty: user and password are configured
     bool is_local;                      // as in struct backend_daemon_config
     char data[COOKIE_PATH_SIZE];        // as in struct backend_daemon_config

@@ -3,6 +3,7 @@
 // only the expiry of Bitcoin Knots is passed on. Its later releases have left Bitcoin's chain.
 #include <stdio.h>
 #include <string.h>
+#include "node/base/private.h"
 #include "node/base/text/calendar.h"
 #include "node/io/daemon/internal.h"
 
@@ -24,7 +25,7 @@ void notice_describe(const struct coin_daemon *daemon, struct error *notice)
     error_clear(notice);
     if (daemon->notice[0] != '\0')
         error_set(notice, "%s at %s reports \"%s\": check its log", daemon->client.program.name,
-                  daemon->client.shown, daemon->notice);
+                  daemon->client.shown, private_foreign(daemon->notice).text);
 }
 
 // Knots names a day of UTC in its warning, and expires during that day. The date of Bitcoin Cash

@@ -1,5 +1,6 @@
 // Asks each daemon for its chain, tip and headers at intervals, and for the blocks that tell its
 // coin (lineage.h). health.c judges the result.
+#include "node/base/private.h"
 #include "node/io/daemon/internal.h"
 
 static const char method[] = "getblockchaininfo";
@@ -223,7 +224,7 @@ static void take_info(struct coin_daemon *daemon, const struct rpc_reply *reply)
         error_set(&error,
                   "%s is on the chain \"%s\", but %s %s (\"%s\"): start %s on that chain, or "
                   "correct the URL or the pool file",
-                  daemon->client.shown, name,
+                  daemon->client.shown, private_foreign(name).text,
                   daemon->backend->config.is_aux ? "the auxiliary chain of this pool is"
                                                  : "this pool is on",
                   params->name, params->rpc_chain_names[0], daemon->client.program.name);

@@ -1,7 +1,9 @@
 #include "node/io/daemon/proposal.h"
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
+#include "node/base/private.h"
 #include "node/io/daemon/internal.h"
 
 // A verdict is a few words. A longer answer is a template, which must not be parsed on the loop.
@@ -51,7 +53,7 @@ bool proposal_fail_over(struct backend *backend, const char *reason)
         return false;
     struct error error = error_make(
         "%s refused a block made of its own template (%s): check its version and its log",
-        source->client.shown, reason);
+        source->client.shown, private_foreign(reason).text);
     coin_daemon_fail(&backend->daemons[source->index], DAEMON_DOWN, error.text, true);
     return true;
 }
@@ -97,7 +99,8 @@ void proposal_write(struct proposal *proposal, const uint8_t *block, size_t size
 
 static void settle(struct proposal *proposal, enum proposal_verdict verdict, const char *reason)
 {
-    rpc_copy_safe(reason, proposal->reason, sizeof(proposal->reason));
+    int size_max = (int)sizeof(proposal->reason) - 1;
+    snprintf(proposal->reason, sizeof(proposal->reason), "%.*s", size_max, reason);
     proposal->verdict = verdict;
 }
 
@@ -130,13 +133,15 @@ static const char ignores_mode[] = "the full node ignores the proposal mode";
 
 static void read_result(struct proposal *proposal, struct json_value result)
 {
-    char word[VERDICT_SIZE_MAX];
-    if (json_is_null(result))
+    char word[VERDICT_SIZE_MAX], reason[sizeof(proposal->reason)];
+    if (json_is_null(result)) {
         settle(proposal, PROPOSAL_VALID, "");
-    else if (json_to_text(result, word, sizeof(word)))
-        settle(proposal, judge_word(word), word);
-    else
+    } else if (json_to_text(result, word, sizeof(word))) {
+        rpc_copy_safe(word, reason, sizeof(reason));
+        settle(proposal, judge_word(word), reason);
+    } else {
         settle(proposal, PROPOSAL_UNSUPPORTED, ignores_mode);
+    }
 }
 
 // Other errors are about the daemon: it starts, shuts down, or its disk has failed (-25).

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 #include "node/base/memory.h"
+#include "node/base/private.h"
 #include "node/io/net/message.h"
 #include "node/io/net/service.h"
 #include "node/io/net/successor.h"
@@ -61,6 +62,7 @@ static void end_attempt(struct node_upgrade *upgrade, struct buffer *errors)
 static void report_failure(struct node_upgrade *upgrade)
 {
     upgrade->state = UPGRADE_FAILED;
+    upgrade->problem = private_foreign(upgrade->problem.text); // the new program may have worded it
     log_event(upgrade->mining->core->log, LOG_ERROR, "upgrade",
               "upgrade failed, this version continues", LOG_TEXT("reason", upgrade->problem.text));
 }

@@ -1,5 +1,6 @@
 #include "node/mining/upstream/warnings.h"
 #include <string.h>
+#include "node/base/private.h"
 #include "node/base/telemetry/log_limit.h"
 
 #define TERMS_MS 660000 // longer than a miner waits before it tries an unsuitable pool again
@@ -24,8 +25,9 @@ void warnings_lost(struct warnings *all, const struct pool_url *url, uint64_t to
 
 void warnings_failed(struct pool_warnings *pool, enum upstream_end end, const char *reason)
 {
-    bool is_news = strcmp(pool->failure.text, reason) != 0;
-    error_set(&pool->failure, "%s", reason);
+    const struct error failure = private_foreign(reason); // it may quote the pool
+    bool is_news = strcmp(pool->failure.text, failure.text) != 0;
+    pool->failure = failure;
     log_event(pool->all->log, is_news ? LOG_WARN : LOG_DEBUG, "upstream", "fall-back pool failed",
               LOG_TEXT("pool", pool->url), LOG_TEXT("kind", upstream_end_text(end)),
               LOG_TEXT("reason", reason));
@@ -96,7 +98,7 @@ void warnings_options(struct pool_warnings *pool, const char *user,
 void warnings_login_left(struct pool_warnings *pool, const char *user, const char *reason,
                          struct mono_time until)
 {
-    error_set(&pool->loss, "for a login that the log names, the %s", reason);
+    error_set(&pool->loss, "for a login that the log names, the %s", private_foreign(reason).text);
     pool->loss_until = until.ms > pool->loss_until.ms ? until : pool->loss_until;
     log_event(pool->all->log, LOG_WARN, "upstream", "fall-back pool loses the work of one login",
               LOG_TEXT("pool", pool->url), LOG_TEXT("miner", user), LOG_TEXT("reason", reason),

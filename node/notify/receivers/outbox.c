@@ -8,6 +8,7 @@
 #include "node/base/encoding/codec.h"
 #include "node/base/memory.h"
 #include "node/base/collections/sorted.h"
+#include "node/base/private.h"
 
 #define KEY_SIZE        8 // be64 number
 #define RECORD_VERSION  3
@@ -325,6 +326,8 @@ void outbox_add(struct outbox *outbox, struct outbox_queue *queue, const char *t
                 const struct notify_message *message)
 {
     struct waiting_message waiting = {.receiver = queue->id, .message = *message};
+    private_unmark(waiting.message.title);
+    private_unmark(waiting.message.text);
     // Receivers recognise a repeated message by its number. An empty outbox stores no last number,
     // so numbers begin at the time in order to rise over a restart.
     uint64_t number = (uint64_t)message->at.ms;

@@ -1,5 +1,6 @@
 #include "node/view/work/daemons.h"
 #include <string.h>
+#include "node/base/private.h"
 #include "node/base/text/text.h"
 #include "node/io/daemon/local.h"
 #include "node/io/pool/coins.h"
@@ -144,7 +145,15 @@ struct view_quote view_quote(const char *foreign)
 {
     struct view_quote quote = {""};
     struct buffer safe = buffer_init(SIZE_MAX);
-    text_write_safe(&safe, foreign);
+    // text_write_safe drops marks, so it gets only the parts between them.
+    const struct error marked = private_foreign(foreign);
+    for (const char *at = marked.text; *at != '\0';) {
+        int size = (int)strcspn(at, PRIVATE_MARKS);
+        text_write_safe(&safe, error_make("%.*s", size, at).text);
+        at += size;
+        if (*at != '\0')
+            write_u8(&safe, (uint8_t)*at++);
+    }
     write_u8(&safe, 0);
     size_t end = (safe.size < sizeof(quote.text) ? safe.size : sizeof(quote.text)) - 1;
     while (end > 0 && (safe.data[end] & 0xc0) == 0x80) // inside a character of UTF-8

@@ -43,6 +43,7 @@ void view_daemons(const struct view *view, enum coin coin, struct view_daemons *
 struct daemon_program view_daemon_program(const struct view *view, enum coin coin, const char *url);
 
 // Text from a daemon or a miner, without control characters, and cut to leave room for the advice.
+// Its private part is marked (private_foreign).
 struct view_quote {
     char text[128];
 };

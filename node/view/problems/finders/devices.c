@@ -2,6 +2,7 @@
 // of device kinds and a failure that the node has seen are two problems, so that a device that is
 // always refused does not hide the news of one that stops working.
 #include <string.h>
+#include "node/base/private.h"
 #include "node/view/miners/misfit.h"
 #include "node/view/problems/search.h"
 #include "node/view/miners/stratum.h"
@@ -32,13 +33,12 @@ static void add_misfit(void *context, const struct stratum_refused_device *devic
 }
 
 // Names the device by kind and worker name. The payout address would fill half of a notification.
-// node/api/documents/visitors.c finds the name by the words before it.
 static void write_device(struct buffer *text, const struct stratum_refused_device *device)
 {
     const char *worker = device->user + strcspn(device->user, "._");
     write_format(text, "The %s device", device->kind);
     if (worker[0] != '\0' && worker[1] != '\0')
-        write_format(text, " \"%s\"", worker + 1);
+        write_format(text, " %s", private_value("\"%s\"", worker + 1).text);
 }
 
 static void write_limit(struct buffer *text, const struct stratum_refused_device *device)

@@ -2,6 +2,8 @@
 // visitors see). The routes come from the node's own description, so a new one is covered.
 #include <stdio.h>
 #include <string.h>
+#include "node/base/private.h"
+#include "node/notify/messages/history.h"
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/scene.h"
@@ -45,8 +47,17 @@ static const char *plant_password(struct walk *walk, const char *value)
     return value;
 }
 
+// In JSON, a mark would appear as a replacement character.
+static void assert_no_mark(const char *text)
+{
+    assert_false(private_has_marks(text));
+    assert_null(strstr(text, "\\ufffd"));
+}
+
 static void search(struct walk *walk, const char *path, const char *public, const char *private)
 {
+    assert_no_mark(public);
+    assert_no_mark(private);
     for (struct plant *each = walk->plants; each < walk->plants + walk->count; each++) {
         const char *found = strstr(public, each->value);
         if (found != nullptr)
@@ -130,6 +141,7 @@ static void begin(struct walk *walk)
 
 static void end(const struct walk *walk)
 {
+    assert_no_mark(shoal_log(walk->scene.node));
     for (size_t i = 0; i < walk->count; i++) {
         if (!walk->plants[i].is_seen)
             fail_msg("the owner has not seen %s", walk->plants[i].value);
@@ -208,6 +220,8 @@ WORLD_TEST_V1(advice_and_user_agents_stay_readable, ONLY_V1)
     const char *error = text_at(client_read(walk.owner, "daemons"), "daemons.0.error");
     const char *advice = strchr(strstr(error, "http://"), ' ');
     assert_contains(text_at(client_read(walk.visitor, "daemons"), "daemons.0.error"), advice);
+    // The marks of a URL do not make the log put it in quotes.
+    assert_contains(shoal_log(walk.scene.node), " daemon=http://");
 }
 
 WORLD_TEST_V1(no_problem_of_a_full_node_shows_its_url, ONLY_V1)
@@ -294,4 +308,31 @@ WORLD_TEST_V1(owner_and_visitor_get_each_event_of_a_full_node_once, ONLY_V1)
     assert_int_equal(integer_at(public, "number"), integer_at(private, "number"));
     assert_string_equal(text_at(public, "url"), "");
     assert_string_equal(text_at(private, "url"), coin_daemon_url(walk.scene.daemon));
+}
+
+WORLD_TEST_V1(history_of_an_earlier_release_shows_no_url_path_or_device, ONLY_V1)
+{
+    const struct notify_message unmarked = {
+        .kind = notify_kind_find("problem"),
+        .title = "The disk of /home/anna is full",
+        .text =
+            "The S19 device \"in the attic\" fails. A call to http://cellar/ failed: no garage"};
+    static const char *const values[] = {"anna", "attic", "cellar", "garage"};
+    struct scene scene = scene_begin(world);
+    struct error error;
+    shoal_stop(scene.node);
+    const char *path = world_text(world, "%s/chain", shoal_data(scene.node));
+    struct store *store = store_lmdb_open(&(struct store_lmdb_options){.path = path}, &error);
+    struct notify_history *history = history_new(store);
+    history_add(history, nullptr, &unmarked);
+    history_free(history);
+    store_close(store);
+    shoal_start(scene.node);
+    const char *public = client_get(client_new(scene.node, "visitor"), "notified").text;
+    const char *private = client_get(client_with_role(scene.node, "viewer"), "notified").text;
+    assert_contains(public, "The disk of [hidden] is full");
+    for (size_t i = 0; i < sizeof(values) / sizeof(values[0]); i++) {
+        assert_null(strstr(public, values[i]));
+        assert_contains(private, values[i]);
+    }
 }

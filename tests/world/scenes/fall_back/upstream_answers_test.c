@@ -320,6 +320,32 @@ WORLD_TEST(visitors_do_not_read_the_account_in_the_words_of_a_pool)
     }
 }
 
+// No search of the finished sentence could tell this URL from that of the pool, which is public.
+// The full stop after it divides the private part between the title and the text of a notification.
+WORLD_TEST(url_in_the_words_of_a_pool_is_only_for_the_owner_also_after_a_restart)
+{
+    static const char *const documents[] = {"status", "notified"};
+    static const char *const values[] = {"stratum+tcp://anna.example", "It is in Oslo"};
+    struct inbox *hook = inbox_new(world, "hook");
+    struct stage stage = begin(world, ONE_POOL "\nnotify = http://hook/");
+    foreign_pool_settings(stage.first)->error =
+        world_text(world, "24,\"use %s. %s\"", values[0], values[1]);
+    reject_four_of_five_until_it_fails(&stage, SECOND);
+    world_advance(world, 3 * MINUTE);
+    for (size_t i = 0; i < 2; i++) {
+        const char *public = client_get(client_new(stage.node, "visitor"), documents[i]).text;
+        const char *private = client_get(client_with_role(stage.node, "viewer"), documents[i]).text;
+        assert_contains(public, "use [hidden]");
+        for (size_t j = 0; j < 2; j++) {
+            assert_null(strstr(public, values[j]));
+            assert_contains(private, values[j]);
+            assert_true(inbox_count(hook, values[j]) > 0);
+        }
+        shoal_stop(stage.node);
+        shoal_start(stage.node);
+    }
+}
+
 static void send_any_share(void *context)
 {
     const struct stage *stage = context;

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include "node/base/private.h"
 #include "node/io/daemon/cookie.h"
 #include "node/io/daemon/local.h"
 #include "tests/support/test_folder.h"
@@ -73,7 +74,7 @@ UNIT_TEST(login_in_the_configuration_of_a_daemon_must_be_text)
     assert_string_equal(cookie.password, "x");
     cookie = read_conf(path, "rpcuser=u\nrpcpassword=\xe9\n");
     assert_int_equal(cookie.error.code, ERROR_NOT_UTF8);
-    assert_non_null(strstr(cookie.error.text, "litecoin.conf\": line 2 "));
+    assert_non_null(strstr(cookie.error.text, "litecoin.conf\"" PRIVATE_END ": line 2 "));
     for (enum utf16_form form = 0; form < UTF16_FORMS; form++) {
         assert_true(utf16_write_file(path, "rpcpassword=x\r\n", form));
         cookie = read_conf(path, nullptr);

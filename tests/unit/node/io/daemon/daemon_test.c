@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "node/base/private.h"
 #include "node/coin/chain_params.h"
 #include "node/io/daemon/daemon.h"
 #include "tests/support/test_folder.h"
@@ -87,7 +88,7 @@ UNIT_TEST(user_and_password_are_taken_from_the_url_and_never_shown)
     struct daemon_view view = harness_daemon_view(&harness, 0);
     char wanted[64];
     snprintf(wanted, sizeof(wanted), "http://127.0.0.1:%u/", harness.ports[0]);
-    assert_string_equal(view.url, wanted);
+    assert_string_equal(view.url, private_value("%s", wanted).text);
     assert_null(strstr(view.error.text, "opensesame"));
     assert_null(strstr(harness.unsafe_reason, "opensesame"));
     assert_int_equal(test_log_count(&harness.lines, "opensesame"), 0);
@@ -290,7 +291,8 @@ UNIT_TEST(url_without_a_port_goes_to_the_usual_one)
     harness_init(&harness, 1);
     harness.config.daemons[0].url = "http://127.0.0.1";
     harness_start(&harness);
-    assert_string_equal(harness_daemon_view(&harness, 0).url, "http://127.0.0.1:18443/");
+    assert_string_equal(harness_daemon_view(&harness, 0).url,
+                        private_value("http://127.0.0.1:18443/").text);
     harness_clear(&harness);
 }
 

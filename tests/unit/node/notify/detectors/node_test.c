@@ -1,5 +1,6 @@
 // Problems of the node: reported once they last, together, and once when they end.
 #include "node/notify/detectors/node.h"
+#include "node/base/private.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/notify/small_farm.h"
 
@@ -57,6 +58,23 @@ UNIT_TEST(lasting_problem_is_reported_with_its_effects)
     assert_int_equal(farm.events[0].first.until.ms - farm.events[0].first.since.ms, HOUR_MS);
     farm_expect(&farm, "solved", 1);
     assert_int_equal(detector.count, 0);
+    maker_env_clear(&farm.env);
+}
+
+UNIT_TEST(end_of_a_problem_of_an_earlier_release_marks_its_path)
+{
+    static const struct view_problem unmarked = {
+        .kind = PROBLEM_DISK, .text = "The disk of /anna is full.", .advice = ""};
+    struct farm farm;
+    struct detector_node detector = {.happened = farm_happened, .context = &farm};
+    farm_open(&farm, 1);
+    pass_with(&farm, &detector, &unmarked, HOUR_MS);
+    farm_expect(&farm, "problem", 1);
+    restart(&farm, &detector);
+    pass_with(&farm, &detector, nullptr, HOUR_MS);
+    assert_string_equal(farm.events[0].text,
+                        "The disk of " PRIVATE_BEGIN "/anna" PRIVATE_END " is full.");
+    farm_expect(&farm, "solved", 1);
     maker_env_clear(&farm.env);
 }
 

@@ -1,6 +1,7 @@
 // Messages wait for their receivers: in order, with growing pauses, over a restart.
 #include "node/notify/receivers/outbox.h"
 #include <malloc.h>
+#include "node/base/private.h"
 #include "node/notify/receivers/roster.h"
 #include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
@@ -68,6 +69,19 @@ static void expect(struct fixture *fixture, struct outbox_queue *queue, const ch
     assert_null(outbox_take(fixture->outbox, queue, fixture->now)); // one at a time
     struct outbox_answer answer = {.result = result, .at = fixture->now.wall, .wait_ms = wait_ms};
     outbox_answered(fixture->outbox, queue, &answer, fixture->now);
+}
+
+UNIT_TEST(receivers_get_private_values_without_marks, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    const struct notify_message message = {.kind = notify_kind_find("problem"),
+                                           .title = "at " PRIVATE_BEGIN "home" PRIVATE_END,
+                                           .text = "in " PRIVATE_BEGIN "Oslo" PRIVATE_END};
+    outbox_add(fixture->outbox, &fixture->queue, "", &message);
+    const struct waiting_message *sent =
+        outbox_take(fixture->outbox, &fixture->queue, fixture->now);
+    assert_string_equal(sent->message.title, "at home");
+    assert_string_equal(sent->message.text, "in Oslo");
 }
 
 UNIT_TEST(messages_are_sent_in_order_with_a_pause, set_up, tear_down)
