@@ -20,10 +20,11 @@
 #define SETTLE_TRIES 8
 #define IDLE_SHARE   0.25 // of the processor
 
-// Each scene has a process of its own.
-static struct bitcoind bitcoind;
-static struct tap *tap;
-static size_t blocks_since_link;
+struct regtest {
+    struct bitcoind bitcoind;
+    struct tap *tap;
+    size_t blocks_since_link;
+};
 
 bool rivals_are_named(void)
 {
@@ -72,27 +73,27 @@ static bool await_full_jobs(struct load *load)
 static void find_link(struct scene *scene)
 {
     load_mark(&scene->node);
-    tap->holds_templates = true;
-    int order = bitcoind_order_block(&bitcoind);
+    scene->regtest->tap->holds_templates = true;
+    int order = bitcoind_order_block(&scene->regtest->bitcoind);
     load_await_told(&scene->node, scene->node.count, TURN_MS);
-    tap->holds_templates = false;
+    scene->regtest->tap->holds_templates = false;
     close(order);
     await_full_jobs(&scene->node);
     scene_find_empty_block(scene);
     await_full_jobs(&scene->node);
     settle(scene);
-    blocks_since_link = 0;
+    scene->regtest->blocks_since_link = 0;
 }
 
 // False if some miners have no job with transactions in time.
 static bool announce_block(struct scene *scene)
 {
-    if (scene->server == SERVER_SHOAL && blocks_since_link == LINK_BLOCKS)
+    if (scene->server == SERVER_SHOAL && scene->regtest->blocks_since_link == LINK_BLOCKS)
         find_link(scene);
-    blocks_since_link++;
+    scene->regtest->blocks_since_link++;
     load_mark(&scene->node);
-    tap->template_ns = 0;
-    int order = bitcoind_order_block(&bitcoind);
+    scene->regtest->tap->template_ns = 0;
+    int order = bitcoind_order_block(&scene->regtest->bitcoind);
     bool is_finished = await_full_jobs(&scene->node);
     close(order);
     return is_finished;
@@ -100,10 +101,11 @@ static bool announce_block(struct scene *scene)
 
 static void start_daemon(struct scene *scene, const char *flag)
 {
-    bitcoind_start(&bitcoind, scene->folder, flag);
-    scene->daemon_pid = bitcoind.pid;
-    tap = tap_start(bitcoind.port);
-    scene->daemon_port = tap->port;
+    scene->regtest = memory_new(1, sizeof *scene->regtest);
+    bitcoind_start(&scene->regtest->bitcoind, scene->folder, flag);
+    scene->daemon_pid = scene->regtest->bitcoind.pid;
+    scene->regtest->tap = tap_start(scene->regtest->bitcoind.port);
+    scene->daemon_port = scene->regtest->tap->port;
 }
 
 static void start_shoal(struct scene *scene)
@@ -118,7 +120,7 @@ static void start_shoal(struct scene *scene)
                                         nullptr};
     char url[64];
     start_daemon(scene, nullptr);
-    snprintf(url, sizeof url, "http://127.0.0.1:%u", bitcoind.port);
+    snprintf(url, sizeof url, "http://127.0.0.1:%u", scene->regtest->bitcoind.port);
     // The window is measured in blocks, and a block takes only two hashes here.
     scene_make_pool(scene, (const char *[]){"--chain", "regtest", "--window-multiple", "100000000",
                                             "--daemon", url, "--daemon-user", BITCOIND_LOGIN,
@@ -159,7 +161,7 @@ static void start_server(struct scene *scene, size_t miners)
         start_shoal(scene);
     else
         start_rival(scene, miners);
-    bitcoind_fill_mempool(&bitcoind);
+    bitcoind_fill_mempool(&scene->regtest->bitcoind);
     announce_block(scene);
     settle(scene);
     check_job(scene);
@@ -200,7 +202,8 @@ static void time_block(struct scene *scene, struct sample *samples)
     const struct load *load = &scene->node;
     begin_turn(scene);
     bool is_finished = announce_block(scene);
-    double block_ns = bitcoind_block_ns(&bitcoind), template_ns = tap->template_ns;
+    double block_ns = bitcoind_block_ns(&scene->regtest->bitcoind),
+           template_ns = scene->regtest->tap->template_ns;
     double told_ns = load->told_count == load->count ? load->told_last_ns : HUGE_VAL;
     double full_ns = is_finished ? load->full_last_ns : HUGE_VAL;
     if (is_finished && template_ns < block_ns)

@@ -119,6 +119,7 @@ void scene_close(struct scene *scene)
     scene_stop_relay(scene);
     scene_stop_node(scene);
     scanner_free(scene->scanner);
+    free(scene->regtest);
     if (scene->echo_pid != 0) {
         load_clear(&scene->echo);
         process_stop(scene->echo_pid);

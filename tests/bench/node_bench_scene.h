@@ -32,7 +32,8 @@ struct scene {
     char data[PROCESS_PATH_SIZE]; // of the node
     struct load node;
     struct load echo;
-    struct scene *relay; // see scene_start_relay; nullptr: none
+    struct scene *relay;     // see scene_start_relay; nullptr: none
+    struct regtest *regtest; // of node_bench_rivals.c; nullptr: the daemon is devchain
     struct scanner *scanner;
     uint64_t nonce;                   // where the next search begins: no share is found twice
     struct work_band statistics_band; // shares that are no grains
