@@ -188,9 +188,6 @@ static bool check_bits(const struct key_row *row, uint32_t bits, struct pool_err
 static bool check_name(const struct key_row *row, const char *name, size_t size,
                        struct pool_error *error)
 {
-    if (size < row->min || size > row->max)
-        return fail(error, row->name, "the name has %zu characters; valid: %s", size,
-                    range_of(row).text);
     for (size_t i = 0; i < size; i++) {
         bool is_allowed = (name[i] >= 'a' && name[i] <= 'z') ||
                           (name[i] >= '0' && name[i] <= '9') || name[i] == '-';
@@ -198,6 +195,10 @@ static bool check_name(const struct key_row *row, const char *name, size_t size,
             return fail(error, row->name, "'%.32s' is not a valid pool name; valid: %s", name,
                         range_of(row).text);
     }
+    // Only now is the size in bytes also the number of characters.
+    if (size < row->min || size > row->max)
+        return fail(error, row->name, "the name has %zu characters; valid: %s", size,
+                    range_of(row).text);
     return true;
 }
 

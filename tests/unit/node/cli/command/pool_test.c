@@ -94,6 +94,15 @@ UNIT_TEST(typed_name_of_a_new_pool_is_converted_or_refused)
     }
 }
 
+UNIT_TEST(refusal_of_a_name_never_counts_bytes_as_characters)
+{
+    struct run new = {"pool", ARGV("new", "--chain", "regtest", "--name", "ЖЖЖЖЖЖЖЖЖЖЖЖЖЖЖЖЖЖЖЖ",
+                                   "--anchor-header", ANCHOR, "-")};
+    struct said said;
+    assert_int_equal(run(&new, &said), EXIT_MISUSED);
+    assert_null(strstr(said.error, "40"));
+}
+
 UNIT_TEST(new_pool_has_the_sizes_of_its_chain)
 {
     const struct {
