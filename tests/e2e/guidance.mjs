@@ -114,16 +114,17 @@ async function judgeOwnAddress(watched) {
     check('the owner’s address is below the line before it', own.y >= above.y + above.height);
 }
 
-async function judgePoolHashrate(watched) {
+/** @param {number} measured by the share-chain of a new pool; the node itself estimates 24,600 */
+async function judgePoolHashrate(watched, measured, shown) {
     const change = (document) => {
         if (document.document === 'status')
-            Object.assign(document, { pool_hashrate: 17100 }).income.pool_hashrate = 24600;
+            Object.assign(document, { pool_hashrate: measured }).income.pool_hashrate = 24600;
     };
     await watched.whileChanged(change, async () => {
         for (const page of ['', 'pool', 'chain']) {
             await watched.goTo(page);
-            await watched.checkText(`#/${page} has the share-chain’s hashrate of a new pool`,
-                                    'main', (text) => /Pool hashrate\s+17\.1/i.test(text));
+            await watched.checkText(`#/${page} shows ${shown} kH/s for a measured ${measured} H/s`,
+                'main', (text) => /Pool hashrate\s+([\d.]+)/i.exec(text)?.[1] === shown);
         }
     });
 }
@@ -210,7 +211,8 @@ await script('guidance', () => withBrowser(async (browser) => {
     await part('the tax file', () => judgeFile(scene, watched));
     await part('the connect form', () => judgeOtherName(scene, watched));
     await part('the overview', () => judgeOwnAddress(watched));
-    await part('the pool’s hashrate', () => judgePoolHashrate(watched));
+    await part('the pool’s hashrate', () => judgePoolHashrate(watched, 17100, '17.1'));
+    await part('links that miss most work', () => judgePoolHashrate(watched, 171, '24.6'));
     await part('blocks', () => judgeBlocks(watched));
     await part('Settings', () => judgeSettings(member, watched));
     await part('a webhook', () => judgePlainWebhook(member));

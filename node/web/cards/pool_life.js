@@ -1,8 +1,8 @@
 // The overview's card of the pool: its miners and nodes, the owner's place, and its latest work.
 import { make, partOf, setText, syncChildren } from '../widgets/dom.js';
-import { waitWords } from '../figures/odds.js';
+import { poolHashrateFigure, waitWords } from '../figures/odds.js';
 import { fillFigures, linkLink, makeCard, makeFigures, sharesOf } from '../widgets/parts.js';
-import { ago, AUX_MONEY, count, counted, hashrate, OWN_MONEY, percent, shortlyAgo } from '../figures/units.js';
+import { ago, AUX_MONEY, count, counted, OWN_MONEY, percent, shortlyAgo } from '../figures/units.js';
 
 const LINKS_SHOWN = 9;
 const EXACT_NODES_MAX = 20; // the node knows all nodes of a small pool, and estimates larger ones
@@ -22,7 +22,8 @@ function effortFigures({ status, luck }) {
 
 /** @param {Shown} documents @returns {Figure[]} None for a pool without recorded work. */
 function figuresOf(documents) {
-    const { status: { pool_hashrate: rate, network }, standings } = documents;
+    const { status, standings } = documents;
+    const { network } = status;
     if (!standings?.count)
         return [];
     const { own } = standings;
@@ -34,7 +35,7 @@ function figuresOf(documents) {
         { label: 'Nodes', value: count(isEstimate ? Number(nodes.toPrecision(2)) : nodes),
           note: nodes === 1 ? 'this one' :
               `${isEstimate ? 'estimated; ' : ''}connected to ${counted(network?.peers ?? 0, 'other')}` },
-        ...(rate > 0 ? [{ label: 'Pool hashrate', value: hashrate(rate), note: 'estimated' }] : []),
+        poolHashrateFigure(status, 'estimated'),
         ...(own === undefined ? [] : [{ label: 'Your place', value: `#${count(own.place)}`,
                                         note: `${percent(own.part)} of the work` }]),
     ];

@@ -3,6 +3,22 @@
 import { AUX_MONEY, average, hashrate, roughly } from './units.js';
 
 export const GAIN_MIN = 1.1; // a smaller gain by the pool is within the noise of the hashrates
+const NEW_LINKS = 60; // as many as the share-chain's estimate of the pool's hashrate needs
+const MISSED_FACTOR = 2; // a smaller difference between the two estimates is noise
+
+/**
+ * The share-chain's estimate is the same at every member, so all pages show it. But the first links
+ * can miss most of the work, and the pool must not look far smaller than this node's own miners.
+ * @param {Api['Status']} status
+ * @param {string} note - For the share-chain's estimate.
+ * @returns {Figure}
+ */
+export function poolHashrateFigure({ pool_hashrate: measured, income, tip }, note) {
+    const label = 'Pool hashrate';
+    if (tip.height <= NEW_LINKS && income.pool_hashrate > MISSED_FACTOR * measured)
+        return { label, value: hashrate(income.pool_hashrate), note: 'estimated here' };
+    return { label, value: measured > 0 ? hashrate(measured) : 'not measured yet', note };
+}
 
 /**
  * @param {Api['Status']} status

@@ -7,7 +7,8 @@ import { fillPager, makePager, pathAt } from '../widgets/pager.js';
 import { fillFigures, makeCard, makeFigures, linkLink, payeeCell, setLead, sharesOf, showProblem }
     from '../widgets/parts.js';
 import { fillPlace, makeTablePlace } from '../widgets/table.js';
-import { ago, count, counted, duration, hashrate } from '../figures/units.js';
+import { poolHashrateFigure } from '../figures/odds.js';
+import { ago, count, counted, duration } from '../figures/units.js';
 
 const LIST = 'links?limit=12';
 
@@ -48,7 +49,7 @@ function spacingOf(links) {
 
 /** @param {Shown} documents @param {number} now @returns {Figure[]} */
 function figures({ status, links }, now) {
-    const { tip, pool_hashrate: rate } = status;
+    const { tip } = status;
     const spacing = links === null || links.links.length === 0 ? null : spacingOf(links.links);
     return [
         { label: 'Newest link', value: count(tip.height),
@@ -57,8 +58,7 @@ function figures({ status, links }, now) {
           note: 'average of the newest links' },
         { label: 'For the next link', value: counted(status.job?.grains ?? 0, 'share'),
           note: `${counted(status.counts.shares_loose, 'share')} not yet credited` },
-        { label: 'Pool hashrate', value: rate > 0 ? hashrate(rate) : 'not measured yet',
-          note: 'all nodes together' },
+        poolHashrateFigure(status, 'all nodes together'),
     ];
 }
 

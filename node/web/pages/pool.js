@@ -2,7 +2,7 @@
 // nodes.
 import { fillChart, makeChart } from '../charts/time_series.js';
 import { make } from '../widgets/dom.js';
-import { waitWords } from '../figures/odds.js';
+import { poolHashrateFigure, waitWords } from '../figures/odds.js';
 import { fillFigures, makeCard, makeChoice, makeFigures, markChoice, minerLink, nameOf,
          namesByAddress, payeeCell, setLead, setTitle, showProblem } from '../widgets/parts.js';
 import { fillPager, hrefOf, makePager, pathAt, startOf } from '../widgets/pager.js';
@@ -38,11 +38,11 @@ function blockFigures(money, job, status) {
 
 /** @param {Api['Status']} status @returns {Figure[]} */
 function figuresOf(status) {
-    const { job, pool_hashrate: rate } = status;
+    const { job } = status;
     const aux = job?.aux ?? null;
     const isBehind = aux === null || aux.height === null || aux.is_stale;
-    return [{ label: 'Pool hashrate', value: rate > 0 ? hashrate(rate) : 'not measured yet',
-              note: job?.is_alone ? 'from recorded work; this node now mines solo' : 'all nodes together' },
+    const note = job?.is_alone ? 'from recorded work; this node now mines solo' : 'all nodes together';
+    return [poolHashrateFigure(status, note),
             ...(job === null ? [] : blockFigures(OWN_MONEY, job, status)),
             ...(isBehind ? [] : blockFigures(AUX_MONEY, aux, status))];
 }

@@ -170,11 +170,10 @@ async function payments({ rpc }) {
 }
 
 // On regtest, each share is a block. A hashrate says nothing about the income per day there.
-async function poolFigures({ miner, coin }, second) {
-    const { pool_hashrate: rate } = await second.ask('status');
+async function poolFigures({ miner, coin }) {
     const paid = (await payments(coin)).reduce((sum, amount) => sum + amount, 0);
     return { ...minerFigures(miner), Miners: [1], Nodes: [2], 'Your place': [1],
-             ...(rate > 0 ? { 'Pool hashrate': about(rate, 0.2) } : {}),
+             'Pool hashrate': about(miner.hashrate(), 0.2),
              'Next payment': about(miner.payout(), 0.01), 'Paid this month': about(paid, 0.01) };
 }
 
@@ -189,7 +188,7 @@ async function meetSecondNode(story, dht) {
     await checkReached('the second node records work of the miner', WAIT_S, async () =>
         (await second.ask('standings')).count === 1);
     await watched.checkReached('the checklist ends', () => watched.page.isHidden('#checklist'));
-    await judgeFigures(watched, 'in the pool', () => poolFigures(story, second));
+    await judgeFigures(watched, 'in the pool', () => poolFigures(story));
     await judgeStep(watched, 'hour-10-in-the-pool');
     await watched.goTo('payments');
     await watched.waitForText('main', (await payments(coin))[0].toFixed(8));
