@@ -76,11 +76,11 @@ enum record_kind {
     RECORD_EARLIER_BLOCK,   // books/payments/ledger_merge.c
     RECORD_EARLIER_GAPS,    // books/payments/earlier_gaps.c
     RECORD_EARLIER_SPARE,   // books/payments/earlier_gaps.c
-    RECORD_NOTIFY_SECRET,   // notify/topics.c
+    RECORD_NOTIFY_SECRET,   // notify/notify_topics.c
     RECORD_NOTIFY_STATE,    // notify/state.h
     RECORD_NOTIFY_WATCH,    // notify/state.h
     RECORD_NOTIFY_FAILURES, // notify/notify.c
-    RECORD_NOTIFY_RECEIVER, // notify/receiver_list.c
+    RECORD_NOTIFY_RECEIVER, // notify/notify_receivers.c
     RECORD_NOTIFY_ROSTER,   // notify/receivers/roster.c
     RECORD_NOTIFY_OUTBOX,   // notify/receivers/outbox.c
     RECORD_NOTIFY_HISTORY,  // notify/messages/history.c

@@ -1,5 +1,5 @@
 // Delivery to one receiver: takes its messages from the outbox, formats and sends them, and records
-// the answers. receiver_list.c lists the receivers, and dispatch.c chooses their messages.
+// the answers. notify_receivers.c lists them, and notify_dispatch.c chooses their messages.
 //
 // The queue (outbox.h) holds the state of sending. What the operator sees follows from the queue's
 // last answer, and is not stored:

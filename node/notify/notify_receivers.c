@@ -1,7 +1,7 @@
 // The list of receivers: those of the configuration, and those that an operator has added, which
 // are in the store.
 #include <string.h>
-#include "node/notify/internal.h"
+#include "node/notify/notify_internal.h"
 #include "node/notify/messages/compose.h"
 
 void notify_update_roster(struct notify *notify)

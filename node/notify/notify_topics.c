@@ -5,7 +5,7 @@
 #include "node/base/encoding/hex.h"
 #include "node/config/check.h"
 #include "node/io/data_store.h"
-#include "node/notify/internal.h"
+#include "node/notify/notify_internal.h"
 
 // False if the store cannot be read. A new secret would end the subscriptions of all owners.
 bool notify_open_secret(struct notify *notify)

@@ -1,6 +1,6 @@
-// The state that the files of this folder share. notify.c runs the detectors and saves their state.
-#ifndef SHOAL_NODE_NOTIFY_INTERNAL_H
-#define SHOAL_NODE_NOTIFY_INTERNAL_H
+// The state that notify.c shares with the files notify_*.c.
+#ifndef SHOAL_NODE_NOTIFY_NOTIFY_INTERNAL_H
+#define SHOAL_NODE_NOTIFY_NOTIFY_INTERNAL_H
 
 #include "node/base/pacing/token_bucket.h"
 #include "node/notify/detectors/detectors.h"
@@ -39,18 +39,18 @@ static inline struct now notify_now(const struct notify *notify)
     return book_clock_now(notify->options.clock, net_loop_now(notify->options.loop));
 }
 
-// topics.c
+// notify_topics.c
 bool notify_open_secret(struct notify *notify);
 void notify_topic_of(const struct notify *notify, const struct script *payout,
                      char out[NOTIFY_TOPIC_SIZE]);
 
-// dispatch.c. The context is the struct notify.
+// notify_dispatch.c. The context is the struct notify.
 void notify_dispatch(void *context, const struct notify_event *event);
 void notify_dispatch_failure(void *context, const struct notify_event *event);
 // Writes the messages of the next few addresses in the backlog.
 void notify_dispatch_backlog(struct notify *notify);
 
-// receiver_list.c
+// notify_receivers.c
 void notify_update_roster(struct notify *notify);
 // Makes the configured receivers match `config`.
 void notify_configure_receivers(struct notify *notify, const struct config *config);

@@ -1,7 +1,7 @@
 // Decides which receivers get a message about an event, and adds the message to the history.
 #include <string.h>
 #include "node/base/addresses/url.h"
-#include "node/notify/internal.h"
+#include "node/notify/notify_internal.h"
 #include "node/notify/messages/compose.h"
 #include "node/notify/messages/history.h"
 #include "node/view/money/wait.h"
