@@ -17,7 +17,8 @@
 static void show_url(struct daemon_client *client)
 {
     int size_max = (int)(sizeof(client->shown) - sizeof(PRIVATE_MARKS));
-    strcpy(client->shown, private_value("%.*s", size_max, client->url.url).text);
+    const struct error marked = private_value("%.*s", size_max, client->url.url);
+    memcpy(client->shown, marked.text, strlen(marked.text) + 1);
 }
 
 bool daemon_client_init(struct daemon_client *client, const struct backend_daemon_config *config,
