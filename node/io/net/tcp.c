@@ -1,5 +1,6 @@
 #include "node/io/net/uv_state.h"
 #include <assert.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -343,17 +344,27 @@ static size_t queue_write(struct net_connection *connection, const uint8_t *data
     return reported_queue(connection);
 }
 
+// uv_try_write would call write, which passes the kernel's checks for files first. With thousands
+// of sockets, these miss the processor's cache.
+int net_tcp_send(int descriptor, const void *data, size_t size)
+{
+    ssize_t sent =
+        send(descriptor, data, size < INT32_MAX ? size : INT32_MAX, MSG_DONTWAIT | MSG_NOSIGNAL);
+    bool is_full = sent < 0 && (errno == EAGAIN || errno == ENOBUFS || errno == EINTR);
+    return sent >= 0 ? (int)sent : is_full ? 0 : uv_translate_sys_error(errno);
+}
+
 size_t net_connection_finish_write(struct net_connection *connection, const uint8_t *data,
                                    size_t size, int result)
 {
     // Bytes that the peer sent before it disconnected can still be read, followed by the end.
     if (result == UV_EPIPE || result == UV_ECONNRESET)
         return 0;
-    if (result < 0 && result != UV_EAGAIN) {
+    if (result < 0) {
         end_connection(connection, uv_strerror(result), false);
         return 0;
     }
-    size_t sent = result > 0 ? (size_t)result : 0;
+    size_t sent = (size_t)result;
     return sent == size ? 0 : queue_write(connection, data + sent, size - sent);
 }
 
@@ -369,9 +380,10 @@ size_t net_connection_write(struct net_connection *connection, const void *data,
         return queue_write(connection, data, size);
     if (net_writers_defer(connection, data, size))
         return 0;
-    uv_buf_t buffer = net_borrow(data, size < INT32_MAX ? size : INT32_MAX);
+    uv_os_fd_t descriptor = -1;
+    uv_fileno(&connection->uv.handle, &descriptor);
     return net_connection_finish_write(connection, data, size,
-                                       uv_try_write(&connection->uv.stream, &buffer, 1));
+                                       net_tcp_send(descriptor, data, size));
 }
 
 size_t net_connection_queued(const struct net_connection *connection)

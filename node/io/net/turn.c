@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <sys/epoll.h>
 #include <unistd.h>
+#include "node/base/memory.h"
 #include "node/io/net/uv_state.h"
 
 // For each set: the bytes of one read (SIZE), and the number of connections that are read (READS).
@@ -15,6 +16,8 @@
 #define OTHER_SIZE      1024 // ten shares, or as many new channels of Stratum V2
 #define OTHER_READS_MIN 2    // in a turn
 #define OTHER_READS_MAX 32
+// In a turn, including the one that waited in the last. About as many logins fit into OTHER_SIZE.
+#define ACCEPTS_MAX 4
 
 struct reads {
     size_t bytes; // see NET_TURN_BYTES
@@ -46,6 +49,8 @@ static void read_some(const struct net_readers *readers, size_t count_max, size_
     struct epoll_event events[OTHER_READS_MAX];
     int count = epoll_wait(readers->epoll, events, (int)count_max, 0);
     reads->has_more = count == (int)count_max;
+    for (int i = 0; i < count; i++)
+        memory_prefetch(events[i].data.ptr, sizeof(struct net_connection));
     for (int i = 0; i < count; i++) {
         struct net_connection *connection = events[i].data.ptr;
         reads->bytes += NET_TURN_READ_BYTES;
@@ -105,18 +110,22 @@ static void on_others_ready(uv_poll_t *poll, int, int)
 }
 
 // Large batches make turns rare, so the connections that are not preferred then get more reads per
-// turn.
+// turn. A turn costs about a third of a login, so short messages share one: reading goes on while
+// they have fewer bytes together than one full read.
 void net_turn_end(struct net_loop *loop)
 {
     struct net_turn *turn = &loop->turn;
     size_t count = OTHER_READS_MIN + turn->batch_bytes * OTHER_READS_MAX / NET_TURN_BYTES;
     turn->batch_bytes = 0;
-    turn->has_accepted = false;
-    if (!turn->are_others_ready)
-        return;
+    turn->accepted_count = 0;
+    struct reads reads = {};
+    if (turn->are_others_ready)
+        read_some(&turn->others, count < OTHER_READS_MAX ? count : OTHER_READS_MAX, OTHER_SIZE,
+                  &reads);
+    while (reads.has_more && !reads.has_end && reads.bytes < OTHER_SIZE)
+        read_some(&turn->others, 1, OTHER_SIZE, &reads);
     turn->are_others_ready = false;
-    read_some(&turn->others, count < OTHER_READS_MAX ? count : OTHER_READS_MAX, OTHER_SIZE,
-              &(struct reads){});
+    turn->have_others_waited = reads.has_more;
 }
 
 bool net_turn_after_batch(struct net_loop *loop, net_batch_ended *ended, void *context)
@@ -129,11 +138,12 @@ bool net_turn_after_batch(struct net_loop *loop, net_batch_ended *ended, void *c
     return true;
 }
 
+// A connection's time limit for its login begins when it is accepted. So accepting slows down while
+// reading is behind.
 bool net_turn_may_accept(struct net_loop *loop)
 {
-    bool may_accept = !loop->turn.has_accepted;
-    loop->turn.has_accepted = true;
-    return may_accept;
+    struct net_turn *turn = &loop->turn;
+    return ++turn->accepted_count <= (turn->have_others_waited ? 1 : ACCEPTS_MAX - 1);
 }
 
 int net_turn_join(struct net_connection *connection)

@@ -32,9 +32,10 @@ struct net_readers {
 // See turn.c.
 struct net_turn {
     struct net_readers preferred, others;
-    uv_timer_t pause;  // pause between two batches
-    bool has_accepted; // a patient connection was accepted in this turn
+    uv_timer_t pause;      // pause between two batches
+    size_t accepted_count; // patient connections that have asked to be accepted in this turn
     bool are_others_ready;
+    bool have_others_waited; // the last turn may have left some of them unread
     bool is_in_batch;
     size_t batch_bytes; // in this turn
     net_batch_ended *batch_ended;
@@ -117,7 +118,7 @@ int net_turn_open(struct net_loop *loop);
 void net_turn_close(struct net_loop *loop);
 // Reads some of the connections that are not preferred.
 void net_turn_end(struct net_loop *loop);
-// True for the first patient connection that asks in this turn.
+// True for the first few patient connections that ask in this turn.
 bool net_turn_may_accept(struct net_loop *loop);
 // Reads a patient connection from now on, among the preferred ones or the others. Returns 0 or an
 // error of libuv.
@@ -139,6 +140,8 @@ void net_tcp_set_options(uv_tcp_t *tcp);
 // Ends the connection once sent data or a keep-alive has had no answer for a minute. A machine that
 // lost power does not close its connections, and the kernel would try for a quarter of an hour.
 void net_tcp_limit_silence(int descriptor);
+// Returns the number of bytes that the kernel has accepted, or an error of libuv. Thread-safe.
+int net_tcp_send(int descriptor, const void *data, size_t size);
 // Reads the peer's address. False if there is none, because the connection was reset before it was
 // accepted.
 bool net_connection_open(struct net_connection *connection);
@@ -156,7 +159,7 @@ void net_connection_regroup(struct net_connection *connection);
 void net_connection_settle(const struct net_connection *connection);
 // Processes what was read: bytes, or the end of the connection if size is negative.
 void net_connection_deliver(struct net_connection *connection, const uint8_t *data, ssize_t size);
-// Acts on the result of uv_try_write for these bytes: queues the rest, or ends the connection.
+// Acts on the result of net_tcp_send for these bytes: queues the rest, or ends the connection.
 // Returns what net_connection_write does.
 size_t net_connection_finish_write(struct net_connection *connection, const uint8_t *data,
                                    size_t size, int result);

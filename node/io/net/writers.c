@@ -5,13 +5,11 @@
 // The writers do not use a lane, whose mutex and condition variable can make the loop wait for an
 // idle thread that the system does not schedule. sem_post never waits.
 #include "node/io/net/writers.h"
-#include <errno.h>
 #include <sched.h>
 #include <semaphore.h>
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
 #include "node/base/memory.h"
 #include "node/base/thread.h"
 #include "node/io/net/cores.h"
@@ -56,9 +54,7 @@ static bool send_next(struct net_writers *writers, uint64_t end)
             return false;
     } while (!atomic_compare_exchange_weak(&writers->taken, &next, next + 1));
     struct deferred_write *write = &writers->ring[next % WRITES_MAX];
-    ssize_t sent = send(write->descriptor, write->data, write->size, MSG_DONTWAIT | MSG_NOSIGNAL);
-    bool is_full = sent < 0 && (errno == EAGAIN || errno == ENOBUFS || errno == EINTR);
-    write->result = sent >= 0 ? (int)sent : is_full ? 0 : uv_translate_sys_error(errno);
+    write->result = net_tcp_send(write->descriptor, write->data, write->size);
     sem_post(&write->written);
     return true;
 }
