@@ -1,5 +1,6 @@
 #include "stratum/devices/miner_kind.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -205,6 +206,10 @@ static unsigned long version_of(const char *user_agent)
 
 bool miner_kind_matches(enum miner_match match, const char *pattern, const char *user_agent)
 {
+    // A login tries most rows, and nearly all of them differ in the first letter.
+    if (match != MINER_CONTAINS && pattern[0] != '\0' &&
+        tolower((unsigned char)pattern[0]) != tolower((unsigned char)user_agent[0]))
+        return false;
     switch (match) {
     case MINER_PREFIX:
         return strncasecmp(user_agent, pattern, strlen(pattern)) == 0;

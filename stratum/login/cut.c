@@ -59,13 +59,14 @@ struct login_cuts login_cut_find(const char *user_agent, const struct line_value
     }
     if (password != nullptr && line_to_text(password, text, sizeof(text), nullptr))
         sizes[CUT_PASSWORD] = measure(text);
-    bool may_be_proxy = miner_kind_find(user_agent, password == nullptr)->may_be_proxy;
     for (size_t i = 0; i < sizeof(limits) / sizeof(limits[0]); i++) {
         const struct field_limit *limit = &limits[i];
         struct field_size size = sizes[limit->field];
         struct login_cut *cut = limit->field == CUT_PASSWORD ? &cuts.password : &cuts.user;
+        if (size.sent != limit->size && size.decoded != limit->size)
+            continue;
         bool is_own = miner_kind_matches(MINER_PREFIX, limit->agent, user_agent);
-        if ((is_own || may_be_proxy) && (size.sent == limit->size || size.decoded == limit->size))
+        if (is_own || miner_kind_find(user_agent, password == nullptr)->may_be_proxy)
             *cut = (struct login_cut){limit->size, is_own};
     }
     if (password == nullptr && user->size == V2_IDENTITY_MAX)
