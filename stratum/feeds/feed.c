@@ -217,6 +217,8 @@ static void set_work(struct stratum *stratum, struct stratum_feed *feed, struct 
 {
     struct workbase *before = feed->work;
     feed->work = work;
+    if (before != nullptr)
+        workbase_replace(before, work);
     if (feed != stratum->own && before == nullptr && work != nullptr)
         stratum->feeds_working++;
     if (feed != stratum->own && before != nullptr && work == nullptr)

@@ -251,6 +251,18 @@ static void grow_table(struct workbase *work)
     free(chains);
 }
 
+void workbase_replace(struct workbase *before, struct workbase *next)
+{
+    // The same miners will want jobs again, so the next table is spared its growth.
+    if (next != nullptr && next->jobs == nullptr && before->jobs_count > CHAINS_FIRST) {
+        next->chains_count = __builtin_stdc_bit_ceil(before->jobs_count + 1);
+        next->jobs = memory_new(next->chains_count, sizeof(struct job *));
+    }
+    free(before->jobs);
+    before->jobs = nullptr;
+    before->jobs_count = before->chains_count = 0;
+}
+
 struct job *job_hold(const struct job *wanted, struct bytes_view own_prefix,
                      const struct job_secret *secret)
 {
@@ -275,14 +287,24 @@ struct job *job_hold(const struct job *wanted, struct bytes_view own_prefix,
     return job;
 }
 
+// A job from before workbase_replace is in no chain, even if its work has a table again.
+static void remove_from_chain(const struct job *job)
+{
+    for (struct job **link = chain_of(job->work, job->hash); *link != nullptr;
+         link = &(*link)->next) {
+        if (*link == job) {
+            *link = job->next;
+            job->work->jobs_count--;
+            return;
+        }
+    }
+}
+
 struct workbase *job_free(struct job *job)
 {
     struct workbase *work = job->work;
-    struct job **link = chain_of(work, job->hash);
-    while (*link != job)
-        link = &(*link)->next;
-    *link = job->next;
-    work->jobs_count--;
+    if (work->jobs != nullptr)
+        remove_from_chain(job);
     free(job->own_prefix);
     free(job);
     return work;

@@ -77,6 +77,9 @@ struct workbase {
 // Copies everything and returns one reference. The caller sets the feed.
 struct workbase *workbase_new(const struct stratum_work *source, uint64_t era,
                               struct mono_time now);
+// Frees the table of jobs of a work that its feed no longer serves. Its jobs stay valid, but
+// job_hold does not find them any more. `next` may be nullptr.
+void workbase_replace(struct workbase *before, struct workbase *next);
 // The engine must have called work_released for its owner before.
 void workbase_free(struct workbase *work);
 // Size in bytes of the coinbase with the work's own prefix, without witness data.

@@ -109,6 +109,21 @@ void offer_restore(struct stratum *stratum)
     }
 }
 
+// Fetches the state of the next miners while the kernel sends a job. Each step reads what the one
+// before has fetched for the same miner: the session, then the channel, then its earlier jobs.
+static void prefetch_next(const struct stratum *stratum)
+{
+    const struct offers *offers = &stratum->offers;
+    if (offers->queue.count - offers->next < 3)
+        return;
+    const struct ranked *next = offers->queue.items + offers->next;
+    engine_prefetch(stratum, next[2].channel.number);
+    engine_prefetch_channel(engine_channel(stratum, next[1].channel));
+    const struct channel *channel = engine_channel(stratum, next[0].channel);
+    if (channel != nullptr)
+        sent_jobs_prefetch_roots(&channel->jobs);
+}
+
 // An event handler may set newer work, which replaces the queue. The job of one channel can serve
 // its whole group, whose other members cost less.
 void offer_continue(struct stratum *stratum)
@@ -124,8 +139,7 @@ void offer_continue(struct stratum *stratum)
         struct channel *channel = engine_channel(stratum, queue->items[offers->next++].channel);
         if (channel == nullptr || !channel->is_offered)
             continue;
-        if (offers->next < queue->count)
-            engine_prefetch_channel(engine_channel(stratum, queue->items[offers->next].channel));
+        prefetch_next(stratum);
         channel->is_offered = false;
         assign_job(channel, false);
         sent++;

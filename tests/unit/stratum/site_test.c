@@ -307,6 +307,31 @@ UNIT_TEST(jobs_that_differ_in_any_value_are_not_shared)
     rig_free(rig);
 }
 
+// An event handler can replace the work while a job of it is being made.
+UNIT_TEST(replaced_work_keeps_its_jobs_without_a_table_and_can_get_further_ones)
+{
+    enum { COUNT = 100 };
+    struct job *held[2 * COUNT];
+    struct rig *rig = rig_calm();
+    struct workbase *old = rig->stratum->own->work;
+    for (size_t i = 0; i < 2 * COUNT; i++) {
+        if (i == COUNT) {
+            rig_work(rig, 2, true);
+            assert_null(old->jobs);
+            assert_in_range(rig->stratum->own->work->chains_count, COUNT + 1, 2 * COUNT);
+        }
+        const struct job wanted = {.work = old, .commitment.tag = i % COUNT};
+        held[i] = job_hold(&wanted, (struct bytes_view){}, &rig->stratum->secret);
+    }
+    for (size_t i = 0; i < COUNT; i++)
+        engine_release_job(rig->stratum, held[i]);
+    assert_int_equal(old->jobs_count, COUNT);
+    for (size_t i = COUNT; i < 2 * COUNT; i++)
+        engine_release_job(rig->stratum, held[i]);
+    assert_int_equal(rig->stratum->totals.works, 1);
+    rig_free(rig);
+}
+
 UNIT_TEST(miner_leaves_a_feed_without_a_search)
 {
     struct rig *rig = rig_with_fall_back();
