@@ -161,7 +161,7 @@ static enum template_result choose_sorted(struct template_parse *parse,
         return json_to_u64(json_get(list, "fee"), &sats) ? subtract_fees(parse, sats)
                                                          : TEMPLATE_MALFORMED;
     }
-    bool fits = count <= LIMIT_TEMPLATE_TXS && template_txs_size(list, nullptr) <= size_max - frame;
+    bool fits = count <= LIMIT_TEMPLATE_TXS && template_txs_size(list) <= size_max - frame;
     enum template_result result =
         fits ? read_txs(parse, nullptr) : trim_sorted(parse, list, size_max - frame);
     made->txs = made->memory->txs.txs;

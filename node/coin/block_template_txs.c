@@ -16,34 +16,32 @@ void template_txs_clear(struct template_txs *txs)
     *txs = (struct template_txs){};
 }
 
-uint64_t template_txs_size(struct json_value array, const bool *is_kept)
+struct survey {
+    uint64_t size; // of the kept transactions
+    size_t count, parents_count;
+    bool lacks_data, lacks_depends;
+};
+
+// Finds what to allocate. It takes one pass, because the text is larger than the processor's cache.
+static struct survey survey_txs(struct json_value array, const bool *is_kept)
 {
-    uint64_t size = 0;
+    struct survey survey = {};
     for (struct json_value tx = json_first(array); json_exists(tx); tx = json_next(tx)) {
-        struct text_span hex = json_raw(json_get(tx, "data"));
-        if (is_kept == nullptr || *is_kept++)
-            size += hex.size / 2;
+        struct json_value data = json_get(tx, "data"), depends = json_get(tx, "depends");
+        survey.lacks_data |= !json_is_text(data);
+        survey.lacks_depends |= !json_is_array(depends);
+        survey.parents_count += json_size(depends);
+        if (is_kept == nullptr || *is_kept++) {
+            survey.size += json_raw(data).size / 2;
+            survey.count++;
+        }
     }
-    return size;
+    return survey;
 }
 
-static bool all_have_data(struct json_value array)
+uint64_t template_txs_size(struct json_value array)
 {
-    struct json_value tx = json_first(array);
-    while (json_is_text(json_get(tx, "data")))
-        tx = json_next(tx);
-    return !json_exists(tx);
-}
-
-static bool count_parents(struct json_value array, size_t *count)
-{
-    for (struct json_value tx = json_first(array); json_exists(tx); tx = json_next(tx)) {
-        struct json_value depends = json_get(tx, "depends");
-        if (!json_is_array(depends))
-            return false;
-        *count += json_size(depends);
-    }
-    return true;
+    return survey_txs(array, nullptr).size;
 }
 
 // If the daemon sends an id, it must equal the computed one.
@@ -151,26 +149,24 @@ enum template_result template_txs_read(struct json_value array, const bool *is_k
 {
     *out = (struct template_txs){};
     *field = "transactions";
-    size_t count = json_size(array);
     if (!json_is_array(array))
         return TEMPLATE_MALFORMED;
-    for (size_t i = count; is_kept != nullptr && i-- > 0;)
-        count -= !is_kept[i];
-    uint64_t size = template_txs_size(array, is_kept);
-    if (count > LIMIT_TEMPLATE_TXS || size > LIMIT_RPC_REPLY_SIZE)
+    const struct survey survey = survey_txs(array, is_kept);
+    size_t count = survey.count;
+    if (count > LIMIT_TEMPLATE_TXS || survey.size > LIMIT_RPC_REPLY_SIZE)
         return TEMPLATE_TOO_LARGE;
     *field = "transactions[].data";
-    if (!all_have_data(array))
+    if (survey.lacks_data)
         return TEMPLATE_MALFORMED;
-    size_t parents_count = 0;
     *field = "transactions[].depends";
-    if (!params->has_sorted_txs && !count_parents(array, &parents_count))
+    if (!params->has_sorted_txs && survey.lacks_depends)
         return TEMPLATE_MALFORMED;
     out->txs = memory_new(count, sizeof *out->txs);
     out->ids = memory_new(count, sizeof *out->ids);
-    out->bytes = memory_resize(nullptr, (size_t)size, 1);
+    out->bytes = memory_resize(nullptr, (size_t)survey.size, 1);
     out->has_fee = memory_new(count, sizeof *out->has_fee);
-    out->parents = memory_new(parents_count, sizeof *out->parents);
+    out->parents =
+        memory_new(params->has_sorted_txs ? 0 : survey.parents_count, sizeof *out->parents);
     out->parents_end = memory_new(count, sizeof *out->parents_end);
     out->count = count;
     enum template_result result = read_all(array, is_kept, params, out, field);

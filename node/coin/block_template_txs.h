@@ -33,8 +33,8 @@ struct template_txs {
 enum template_result template_txs_read(struct json_value array, const bool *is_kept,
                                        const struct chain_params *params, struct template_txs *out,
                                        const char **field);
-// The bytes of the kept transactions, without reading them.
-uint64_t template_txs_size(struct json_value array, const bool *is_kept);
+// The bytes of all transactions, without reading them.
+uint64_t template_txs_size(struct json_value array);
 // Accepts a zeroed struct.
 void template_txs_clear(struct template_txs *txs);
 

@@ -28,8 +28,8 @@ static bool skip_character(struct line_scan *scan, char wanted)
 static bool scan_text(struct line_scan *scan, struct line_value *value)
 {
     const char *begin = ++scan->at;
-    const char *at = begin;
     const char *end = scan->end;
+    const char *at = json_scan_plain(begin, end);
     bool has_escapes = false;
     while (at < end && *at != '"') {
         if (*at == '\\') {

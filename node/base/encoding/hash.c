@@ -6,8 +6,10 @@
 static struct hash256 reversed(const struct hash256 *hash)
 {
     struct hash256 result;
-    for (int i = 0; i < 32; i++)
-        result.bytes[i] = hash->bytes[31 - i];
+    uint64_t words[4];
+    memcpy(words, hash->bytes, sizeof(words));
+    for (size_t i = 0; i < 4; i++)
+        memcpy(result.bytes + 8 * i, &(uint64_t){__builtin_bswap64(words[3 - i])}, 8);
     return result;
 }
 

@@ -4,8 +4,10 @@
 
 #include <string.h>
 
+#define RUN_SIZE 16 // bytes that vector instructions decode at once
+
 // The value of each digit plus one; 0 for other characters. A table, because the processor cannot
-// predict comparisons in the megabytes of a block template.
+// predict comparisons.
 static const uint8_t digits[256] = {
     ['0'] = 1,  ['1'] = 2,  ['2'] = 3,  ['3'] = 4,  ['4'] = 5,  ['5'] = 6,  ['6'] = 7,  ['7'] = 8,
     ['8'] = 9,  ['9'] = 10, ['a'] = 11, ['b'] = 12, ['c'] = 13, ['d'] = 14, ['e'] = 15, ['f'] = 16,
@@ -34,12 +36,32 @@ const char *hex_encode(const void *data, size_t size, char *out)
     return out;
 }
 
+// For the megabytes of a block template. The compiler turns these loops into vector instructions,
+// because they have a fixed length, no table and no branch.
+static bool decode_run(const char *hex, uint8_t *out)
+{
+    uint8_t values[2 * RUN_SIZE], is_wrong = 0;
+    for (size_t i = 0; i < 2 * RUN_SIZE; i++) {
+        uint8_t digit = (uint8_t)(hex[i] - '0'), letter = (uint8_t)((hex[i] | 0x20) - 'a');
+        values[i] = digit < 10 ? digit : (uint8_t)(letter + 10);
+        is_wrong |= (uint8_t)((digit >= 10) & (letter >= 6));
+    }
+    for (size_t i = 0; i < RUN_SIZE; i++)
+        out[i] = (uint8_t)(values[2 * i] << 4 | values[2 * i + 1]);
+    return is_wrong == 0;
+}
+
 bool hex_decode(const char *hex, size_t hex_size, void *out, size_t size)
 {
     if (hex_size % 2 != 0 || hex_size / 2 != size)
         return false;
     uint8_t *bytes = out;
-    for (size_t i = 0; i < size; i++) {
+    size_t i = 0;
+    for (; size - i >= RUN_SIZE; i += RUN_SIZE) {
+        if (!decode_run(hex + 2 * i, bytes + i))
+            return false;
+    }
+    for (; i < size; i++) {
         int high = hex_digit(hex[2 * i]);
         int low = hex_digit(hex[2 * i + 1]);
         if ((high | low) < 0)

@@ -129,11 +129,13 @@ struct json_value json_get(struct json_value object, const char *name)
     if (!json_is_object(object) || json_size(object) == 0)
         return absent;
     const struct json_token *tokens = object.document->tokens;
-    size_t quoted_size = strlen(name) + 2;
+    const char *text = object.document->text;
+    size_t size = strlen(name);
     for (uint32_t at = json_first(object).token; at != 0; at = tokens[at].next) {
         const struct json_token *key = &tokens[at - 1];
-        if ((key->size == quoted_size || key->has_escapes) &&
-            json_text_equals((struct json_value){object.document, at - 1}, name))
+        if (key->has_escapes
+                ? json_text_equals((struct json_value){object.document, at - 1}, name)
+                : key->size == size + 2 && memcmp(text + key->offset + 1, name, size) == 0)
             return (struct json_value){object.document, at};
     }
     return absent;

@@ -104,17 +104,22 @@ static bool has_special(const char *text)
     return (borrows & ~word & ones * 0x80) != 0;
 }
 
-// Starts at the opening quote. Most bytes of a block template pass the first inner loop.
+// Most bytes of a block template pass the first loop.
+const char *json_scan_plain(const char *at, const char *end)
+{
+    while (end - at >= 8 && !has_special(at))
+        at += 8;
+    while (at < end && *at != '"' && *at != '\\' && (unsigned char)*at >= ' ')
+        at++;
+    return at;
+}
+
+// Starts at the opening quote.
 static bool skip_string(struct json_scanner *scanner, struct json_token *token)
 {
     scanner->at++;
     for (;;) {
-        const char *at = scanner->at, *end = scanner->end;
-        while (end - at >= 8 && !has_special(at))
-            at += 8;
-        while (at < end && *at != '"' && *at != '\\' && (unsigned char)*at >= ' ')
-            at++;
-        scanner->at = at;
+        scanner->at = json_scan_plain(scanner->at, scanner->end);
         if (skip_char(scanner, '"'))
             return true;
         if (!skip_escape(scanner))

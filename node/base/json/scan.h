@@ -25,6 +25,9 @@ struct json_token {
 // has more than tokens_max tokens, or is nested deeper than JSON_DEPTH_MAX.
 struct json_token *json_scan(const char *text, size_t size, size_t tokens_max);
 
+// Returns the first quote, backslash or control character from `at` on, or `end`.
+const char *json_scan_plain(const char *at, const char *end);
+
 // One byte or escape of a string, resolved.
 struct json_piece {
     char bytes[UTF8_SIZE_MAX];

@@ -61,6 +61,26 @@ UNIT_TEST(exactly_the_22_digits_are_digits)
     }
 }
 
+// Long texts are decoded in runs, and their remainder singly.
+UNIT_TEST(each_character_counts_at_each_place_of_a_long_text)
+{
+    enum { SIZE = 35 };
+    for (size_t at = 0; at < 2 * SIZE; at++) {
+        for (int c = 0; c < 256; c++) {
+            char text[2 * SIZE];
+            uint8_t bytes[SIZE], expected[SIZE] = {};
+            int value = hex_digit((char)c);
+            memset(text, '0', sizeof text);
+            text[at] = (char)c;
+            assert_int_equal(hex_decode(text, sizeof text, bytes, SIZE), value >= 0);
+            if (value < 0)
+                continue;
+            expected[at / 2] = (uint8_t)(at % 2 == 0 ? value << 4 : value);
+            assert_memory_equal(bytes, expected, SIZE);
+        }
+    }
+}
+
 UNIT_TEST(a_percent_sign_needs_two_digits)
 {
     assert_int_equal(hex_percent("%2fx", 4), '/');
