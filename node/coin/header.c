@@ -1,9 +1,11 @@
 #include "node/coin/header.h"
 
 #include <assert.h>
+#include <stdlib.h>
 #include <string.h>
 #include "node/base/bytes.h"
-#include "node/coin/pow/sha256.h"
+#include "node/base/memory.h"
+#include "node/coin/pow/roots.h"
 
 struct header header_decode(const uint8_t bytes[HEADER_SIZE])
 {
@@ -55,17 +57,16 @@ static void hash_pair(const struct merkle_pair *pair, struct hash256 *node)
 static void node_above(const struct hash256 *leaves, size_t count, unsigned level,
                        struct hash256 *node)
 {
-    if (level == 0) {
-        *node = leaves[0];
-        return;
+    count = count < (size_t)1 << level ? count : (size_t)1 << level;
+    struct hash256 *nodes = memory_resize(nullptr, count + 1, sizeof(*nodes));
+    memcpy(nodes, leaves, count * sizeof(*nodes));
+    for (; level > 0; level--) {
+        nodes[count] = nodes[count - 1];
+        count = (count + 1) / 2;
+        roots_join_pairs(roots_find_engine(count), nodes, count);
     }
-    size_t half = (size_t)1 << (level - 1);
-    struct merkle_pair pair;
-    node_above(leaves, count, level - 1, &pair.left);
-    pair.right = pair.left;
-    if (count > half)
-        node_above(leaves + half, count - half, level - 1, &pair.right);
-    hash_pair(&pair, node);
+    *node = nodes[0];
+    free(nodes);
 }
 
 // Element k of the branch is the node above leaves 2^k .. 2^(k+1) - 1; leaves[i] is leaf i + 1.

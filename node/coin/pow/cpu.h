@@ -30,13 +30,18 @@ struct sha256_engine {
     void (*hash_digest)(const uint32_t state[8], struct hash256 *out);
     // SHA256d of a message that has two blocks with its padding.
     void (*hash_two_blocks)(const uint8_t blocks[128], struct hash256 *out);
-    // SHA256d of two headers in parallel; nullptr if that is not faster than one after the other.
-    void (*hash_two_headers)(const uint8_t headers[2][80], struct hash256 out[2]);
+    // SHA256d of two adjacent messages of 64 or 80 bytes each, in parallel. `out` may overlap them.
+    // nullptr if that is not faster than one after the other.
+    void (*hash_two_messages)(const uint8_t *messages, size_t size, struct hash256 out[2]);
 };
 
 extern const struct sha256_engine sha256_engine_openssl; // for every processor
 extern const struct sha256_engine sha256_engine_sha_ni;  // x86-64 only
 extern const struct sha256_engine sha256_engine_armv8;   // 64-bit ARM only
+
+// sha256d_64 of `count` pairs, two in parallel where that is faster. `out` may overlap `pairs` if
+// it does not begin behind them.
+void sha256d_64_many(const struct hash256 *pairs, size_t count, struct hash256 *out);
 
 // Initial state and round constants: fractional parts of the square and cube roots of the first
 // primes.

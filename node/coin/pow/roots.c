@@ -131,11 +131,26 @@ void roots_compute(const struct roots_engine *engine, struct hash256 leaves[ROOT
         engine->climb(leaves, branch, depth);
         return;
     }
-    // The hashes of a level do not depend on each other, so the processor can overlap them.
     for (size_t level = 0; level < depth; level++) {
+        struct hash256 pairs[2 * ROOTS_MAX];
         for (size_t i = 0; i < count; i++) {
-            const struct hash256 pair[] = {leaves[i], branch[level]};
-            sha256d_64((const uint8_t *)pair, &leaves[i]);
+            pairs[2 * i] = leaves[i];
+            pairs[2 * i + 1] = branch[level];
         }
+        sha256d_64_many(pairs, count, leaves);
     }
+}
+
+void roots_join_pairs(const struct roots_engine *engine, struct hash256 *nodes, size_t count)
+{
+    size_t done = 0;
+    for (; engine != nullptr && count - done >= ROOTS_MAX; done += ROOTS_MAX) {
+        struct roots_message messages[ROOTS_MAX];
+        for (size_t i = 0; i < ROOTS_MAX; i++)
+            messages[i] = (struct roots_message){.begun = sha256_init(),
+                                                 .middle = (const uint8_t *)&nodes[2 * (done + i)],
+                                                 .middle_size = 2 * sizeof(*nodes)};
+        hash_in_lanes(engine, messages, ROOTS_MAX, nodes + done);
+    }
+    sha256d_64_many(nodes + 2 * done, count - done, nodes + done);
 }

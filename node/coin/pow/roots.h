@@ -33,5 +33,7 @@ void roots_hash(const struct roots_engine *engine, const struct roots_message *m
 // change.
 void roots_compute(const struct roots_engine *engine, struct hash256 leaves[ROOTS_MAX],
                    size_t count, const struct hash256 *branch, size_t depth);
+// Computes a level of a merkle tree in place: `count` parents from twice as many nodes.
+void roots_join_pairs(const struct roots_engine *engine, struct hash256 *nodes, size_t count);
 
 #endif

@@ -160,16 +160,26 @@ void sha256d_80(const uint8_t data[80], struct hash256 *out)
     engine_in_use()->hash_two_blocks(blocks, out);
 }
 
-void sha256d_80_many(const uint8_t (*headers)[80], size_t count, struct hash256 *out)
+static void hash_many(const uint8_t *messages, size_t size, size_t count, struct hash256 *out)
 {
     const struct sha256_engine *engine = engine_in_use();
     size_t done = 0;
-    if (engine->hash_two_headers) {
+    if (engine->hash_two_messages != nullptr) {
         for (; count - done >= 2; done += 2)
-            engine->hash_two_headers(headers + done, out + done);
+            engine->hash_two_messages(messages + size * done, size, out + done);
     }
     for (; done < count; done++)
-        sha256d_80(headers[done], &out[done]);
+        (size == 64 ? sha256d_64 : sha256d_80)(messages + size * done, &out[done]);
+}
+
+void sha256d_64_many(const struct hash256 *pairs, size_t count, struct hash256 *out)
+{
+    hash_many((const uint8_t *)pairs, 64, count, out);
+}
+
+void sha256d_80_many(const uint8_t (*headers)[80], size_t count, struct hash256 *out)
+{
+    hash_many((const uint8_t *)headers, 80, count, out);
 }
 
 struct sha256 sha256_init_tagged(const char *tag)

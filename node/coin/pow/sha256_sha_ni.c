@@ -73,5 +73,5 @@ const struct sha256_engine sha256_engine_sha_ni = {
     .blocks = vector_blocks,
     .hash_digest = vector_hash_digest,
     .hash_two_blocks = vector_hash_two_blocks,
-    .hash_two_headers = vector_hash_two_headers,
+    .hash_two_messages = vector_hash_two_messages,
 };

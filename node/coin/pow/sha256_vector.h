@@ -124,21 +124,22 @@ static void vector_hash_two_blocks(const uint8_t blocks[128], struct hash256 *ou
     digest_write(compress(start, abcd, efgh, end_mark(), end_size(256)), out);
 }
 
-static void vector_hash_two_headers(const uint8_t headers[2][80], struct hash256 out[2])
+static void vector_hash_two_messages(const uint8_t *messages, size_t size, struct hash256 out[2])
 {
+    const VECTOR zero = four_words(0, 0, 0, 0);
     VARIABLES states[2];
     VECTOR words[2][4];
     for (size_t i = 0; i < 2; i++) {
         states[i] = variables_load(sha256_initial);
         for (size_t part = 0; part < 4; part++)
-            words[i][part] = swap_bytes(load(headers[i] + 16 * part));
+            words[i][part] = swap_bytes(load(messages + size * i + 16 * part));
     }
     compress_two(states, words);
     for (size_t i = 0; i < 2; i++) {
-        words[i][0] = swap_bytes(load(headers[i] + 64));
-        words[i][1] = end_mark();
-        words[i][2] = four_words(0, 0, 0, 0);
-        words[i][3] = end_size(640);
+        words[i][0] = size == 80 ? swap_bytes(load(messages + size * i + 64)) : end_mark();
+        words[i][1] = size == 80 ? end_mark() : zero;
+        words[i][2] = zero;
+        words[i][3] = end_size((uint32_t)(8 * size));
     }
     compress_two(states, words);
     for (size_t i = 0; i < 2; i++) {

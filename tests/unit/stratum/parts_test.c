@@ -182,6 +182,19 @@ static void assert_hashes(const struct roots_engine *engine)
     }
 }
 
+static void assert_levels(const struct roots_engine *engine)
+{
+    for (size_t count = 0; count <= 3 * ROOTS_MAX; count++) {
+        struct hash256 nodes[6 * ROOTS_MAX], expected[3 * ROOTS_MAX];
+        for (size_t i = 0; i < 2 * count; i++)
+            nodes[i] = sha256_once(&i, sizeof(i));
+        for (size_t i = 0; i < count; i++)
+            expected[i] = sha256d(&nodes[2 * i], 2 * sizeof(nodes[0]));
+        roots_join_pairs(engine, nodes, count);
+        assert_memory_equal(nodes, expected, count * sizeof(nodes[0]));
+    }
+}
+
 UNIT_TEST(roots_computed_together_equal_single_ones)
 {
     const struct roots_engine *engines[3] = {nullptr};
@@ -195,6 +208,7 @@ UNIT_TEST(roots_computed_together_equal_single_ones)
     for (size_t i = 0; i < count; i++) {
         assert_roots(engines[i]);
         assert_hashes(engines[i]);
+        assert_levels(engines[i]);
     }
 }
 
