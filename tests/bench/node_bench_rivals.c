@@ -254,14 +254,23 @@ static void prepare_submits(struct scene *scene)
     time_submits(scene, &(struct sample){});
 }
 
+// Returns by how many bytes the server has grown.
+static double grow(struct scene *scene, bool opens_farm)
+{
+    double before = process_memory(scene->node_pid);
+    if (opens_farm)
+        open_farm(scene);
+    fill_jobs(scene);
+    return process_memory(scene->node_pid) - before;
+}
+
+// The rivals keep old templates, so each block takes memory even without miners.
 static void count_memory(struct scene *scene, struct sample *samples)
 {
     start_server(scene, FARM);
-    fill_jobs(scene); // so that the memory of templates is not counted
-    double before = process_memory(scene->node_pid);
-    open_farm(scene);
     fill_jobs(scene);
-    samples->node = (process_memory(scene->node_pid) - before) / 1e3 / (FARM - 1);
+    double of_templates = scene->server != SERVER_SHOAL ? grow(scene, false) : 0;
+    samples->node = (grow(scene, true) - (of_templates > 0 ? of_templates : 0)) / 1e3 / (FARM - 1);
     end_turn(scene);
 }
 

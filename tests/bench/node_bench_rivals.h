@@ -14,7 +14,8 @@
 //   them, as it does for real miners. The rivals need difficulty 1, so they hash each share and
 //   then reject it, which saves them the duplicate check and the accounts. On regtest each such
 //   share would be a block, so shoal uses devchain here, as in the usual measure.
-// - "memory": the growth of resident memory from one miner to 9000, after each has had eight jobs.
+// - "memory": the growth of resident memory from one miner to 9000, after four blocks. A rival's
+//   growth from four blocks without these miners is subtracted.
 #ifndef SHOAL_TESTS_BENCH_NODE_BENCH_RIVALS_H
 #define SHOAL_TESTS_BENCH_NODE_BENCH_RIVALS_H
 

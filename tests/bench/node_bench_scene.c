@@ -297,11 +297,14 @@ void scene_fill_window(struct scene *scene)
 
 void scene_fill_window_with_blocks(struct scene *scene)
 {
-    load_open(&scene->node, PAYEES, true, PATIENCE_MS);
-    for (size_t i = 0; i < PAYEES + BLOCKS_LATE; i++) {
+    // Each link's time is a second after the last, and at most a minute ahead of the clock.
+    const size_t payees = OUTPUTS + 1;
+    static_assert(OUTPUTS + 1 + BLOCKS_LATE < 60);
+    load_open(&scene->node, payees, true, PATIENCE_MS);
+    for (size_t i = 0; i < payees + BLOCKS_LATE; i++) {
         load_mark(&scene->node);
-        find_one(scene, i % PAYEES, &scene->link_band);
-        load_await_told(&scene->node, PAYEES, PATIENCE_MS);
+        find_one(scene, i % payees, &scene->link_band);
+        load_await_told(&scene->node, payees, PATIENCE_MS);
         load_idle(&scene->node, POLL_MS);
     }
 }
