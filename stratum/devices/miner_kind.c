@@ -1,6 +1,5 @@
 #include "stratum/devices/miner_kind.h"
 
-#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -206,10 +205,6 @@ static unsigned long version_of(const char *user_agent)
 
 bool miner_kind_matches(enum miner_match match, const char *pattern, const char *user_agent)
 {
-    // A login tries most rows, and nearly all of them differ in the first letter.
-    if (match != MINER_CONTAINS && pattern[0] != '\0' &&
-        tolower((unsigned char)pattern[0]) != tolower((unsigned char)user_agent[0]))
-        return false;
     switch (match) {
     case MINER_PREFIX:
         return strncasecmp(user_agent, pattern, strlen(pattern)) == 0;
@@ -224,10 +219,18 @@ bool miner_kind_matches(enum miner_match match, const char *pattern, const char 
     return false;
 }
 
+// A login tries most rows, and the first letter rules out nearly all of them. Upper and lower case
+// differ in one bit.
+static bool begins_differently(const struct miner_kind *kind, const char *user_agent)
+{
+    return kind->match != MINER_CONTAINS && kind->pattern[0] != '\0' &&
+           ((kind->pattern[0] ^ user_agent[0]) & ~('a' ^ 'A')) != 0;
+}
+
 static const struct miner_kind *find(const char *user_agent, bool is_v2, uint16_t extranonce_size)
 {
     const struct miner_kind *kind = kinds;
-    while ((kind->is_v2 && !is_v2) ||
+    while (begins_differently(kind, user_agent) || (kind->is_v2 && !is_v2) ||
            (kind->extranonce_asked != 0 && kind->extranonce_asked != extranonce_size) ||
            !miner_kind_matches(kind->match, kind->pattern, user_agent))
         kind++;
