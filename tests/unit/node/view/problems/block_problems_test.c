@@ -1,6 +1,6 @@
 // Which verdicts of the ledger are a problem.
 #include "node/view/problems/problems.h"
-#include "node/books/payments/ledger.h"
+#include "node/books/payments/ledger_state.h"
 #include "node/view/state.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
@@ -27,6 +27,7 @@ UNIT_TEST(lost_block_is_a_problem_only_while_its_verdict_is_a_fault, node_fixtur
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         size_t count = 0;
         block->loss.verdict = cases[i].verdict;
+        coin_book_note_fault(&view->books->ledger->books[COIN_OWN], block);
         view_each_problem(view, false, count_lost, &count);
         assert_int_equal(count, cases[i].problems);
     }
