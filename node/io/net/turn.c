@@ -16,8 +16,6 @@
 #define OTHER_SIZE      1024 // ten shares, or as many new channels of Stratum V2
 #define OTHER_READS_MIN 2    // in a turn
 #define OTHER_READS_MAX 32
-// In a turn, including the one that waited in the last. About as many logins fit into OTHER_SIZE.
-#define ACCEPTS_MAX 4
 
 struct reads {
     size_t bytes; // see NET_TURN_BYTES
@@ -110,22 +108,18 @@ static void on_others_ready(uv_poll_t *poll, int, int)
 }
 
 // Large batches make turns rare, so the connections that are not preferred then get more reads per
-// turn. A turn costs about a third of a login, so short messages share one: reading goes on while
-// they have fewer bytes together than one full read.
+// turn.
 void net_turn_end(struct net_loop *loop)
 {
     struct net_turn *turn = &loop->turn;
     size_t count = OTHER_READS_MIN + turn->batch_bytes * OTHER_READS_MAX / NET_TURN_BYTES;
     turn->batch_bytes = 0;
-    turn->accepted_count = 0;
-    struct reads reads = {};
-    if (turn->are_others_ready)
-        read_some(&turn->others, count < OTHER_READS_MAX ? count : OTHER_READS_MAX, OTHER_SIZE,
-                  &reads);
-    while (reads.has_more && !reads.has_end && reads.bytes < OTHER_SIZE)
-        read_some(&turn->others, 1, OTHER_SIZE, &reads);
+    turn->has_accepted = false;
+    if (!turn->are_others_ready)
+        return;
     turn->are_others_ready = false;
-    turn->have_others_waited = reads.has_more;
+    read_some(&turn->others, count < OTHER_READS_MAX ? count : OTHER_READS_MAX, OTHER_SIZE,
+              &(struct reads){});
 }
 
 bool net_turn_after_batch(struct net_loop *loop, net_batch_ended *ended, void *context)
@@ -138,12 +132,11 @@ bool net_turn_after_batch(struct net_loop *loop, net_batch_ended *ended, void *c
     return true;
 }
 
-// A connection's time limit for its login begins when it is accepted. So accepting slows down while
-// reading is behind.
 bool net_turn_may_accept(struct net_loop *loop)
 {
-    struct net_turn *turn = &loop->turn;
-    return ++turn->accepted_count <= (turn->have_others_waited ? 1 : ACCEPTS_MAX - 1);
+    bool may_accept = !loop->turn.has_accepted;
+    loop->turn.has_accepted = true;
+    return may_accept;
 }
 
 int net_turn_join(struct net_connection *connection)

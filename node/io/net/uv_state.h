@@ -32,10 +32,9 @@ struct net_readers {
 // See turn.c.
 struct net_turn {
     struct net_readers preferred, others;
-    uv_timer_t pause;      // pause between two batches
-    size_t accepted_count; // patient connections that have asked to be accepted in this turn
+    uv_timer_t pause;  // pause between two batches
+    bool has_accepted; // a patient connection was accepted in this turn
     bool are_others_ready;
-    bool have_others_waited; // the last turn may have left some of them unread
     bool is_in_batch;
     size_t batch_bytes; // in this turn
     net_batch_ended *batch_ended;
@@ -118,7 +117,7 @@ int net_turn_open(struct net_loop *loop);
 void net_turn_close(struct net_loop *loop);
 // Reads some of the connections that are not preferred.
 void net_turn_end(struct net_loop *loop);
-// True for the first few patient connections that ask in this turn.
+// True for the first patient connection that asks in this turn.
 bool net_turn_may_accept(struct net_loop *loop);
 // Reads a patient connection from now on, among the preferred ones or the others. Returns 0 or an
 // error of libuv.

@@ -16,9 +16,8 @@ struct crowd {
     int clients[CLIENTS];
     size_t received_count, wanted_count, closed_count;
     struct net_connection *noted;
-    size_t unread_count;                   // when the noted connection is served
-    size_t turn_begun, turn_most;          // of bytes and ends
-    size_t accepted_before, accepted_most; // in a turn
+    size_t unread_count;          // when the noted connection is served
+    size_t turn_begun, turn_most; // of bytes and ends
     size_t batches;
     struct net_connection *unanswered; // until the batch ends
     struct net_pause pause;
@@ -60,9 +59,6 @@ static void on_turn_ended(void *context, struct now)
     if (done - crowd->turn_begun > crowd->turn_most)
         crowd->turn_most = done - crowd->turn_begun;
     crowd->turn_begun = done;
-    if (crowd->accepted_count - crowd->accepted_before > crowd->accepted_most)
-        crowd->accepted_most = crowd->accepted_count - crowd->accepted_before;
-    crowd->accepted_before = crowd->accepted_count;
 }
 
 static void on_accepted(void *context, struct net_connection *connection)
@@ -89,10 +85,8 @@ static void demote_all(const struct crowd *crowd)
     assert_in_range(in_lower_half, 1, CLIENTS - 1);
 }
 
-// Each client sends so many bytes before it is accepted.
-static void open_sending_crowd(struct crowd *crowd, bool is_listener_patient, size_t size)
+static void open_crowd(struct crowd *crowd, bool is_listener_patient)
 {
-    static const char bytes[4096];
     struct error error = {};
     *crowd = (struct crowd){.accepted_count = 0};
     tcp_pair_init(&crowd->pair, "127.0.0.1:0", 0);
@@ -103,17 +97,10 @@ static void open_sending_crowd(struct crowd *crowd, bool is_listener_patient, si
                                                .log = crowd->pair.log};
     crowd->listener = net_listener_open(crowd->pair.loop, &options, &error);
     assert_non_null(crowd->listener);
-    for (size_t i = 0; i < CLIENTS; i++) {
+    for (size_t i = 0; i < CLIENTS; i++)
         crowd->clients[i] = plain_client(net_listener_port(crowd->listener));
-        assert_int_equal(send(crowd->clients[i], bytes, size, 0), size);
-    }
     net_loop_each_turn(crowd->pair.loop, on_turn_ended, crowd);
     net_loop_run(crowd->pair.loop);
-}
-
-static void open_crowd(struct crowd *crowd, bool is_listener_patient)
-{
-    open_sending_crowd(crowd, is_listener_patient, 0);
 }
 
 static void run_crowd(struct crowd *crowd)
@@ -176,30 +163,6 @@ UNIT_TEST(backlog_takes_many_turns_and_lets_a_new_connection_in)
     send_and_run(&crowd, 4000);
     assert_in_range(crowd.turn_most, NET_TURN_BYTES / 2, 3 * NET_TURN_BYTES);
     assert_true(crowd.unread_count > crowd.wanted_count / 2);
-    close_crowd(&crowd);
-}
-
-UNIT_TEST(short_messages_of_new_connections_share_a_turn_but_get_no_more_bytes)
-{
-    struct crowd crowd;
-    open_crowd(&crowd, true);
-    assert_in_range(crowd.accepted_most, 3, 8);
-    send_and_run(&crowd, 1024);
-    size_t bytes_max = crowd.turn_most;
-    assert_in_range(bytes_max, 1024, 2 * 1024);
-    send_and_run(&crowd, 150);
-    assert_in_range(crowd.turn_most, 4 * 150, bytes_max);
-    close_crowd(&crowd);
-}
-
-UNIT_TEST(accepting_does_not_outrun_reading)
-{
-    struct crowd crowd;
-    open_sending_crowd(&crowd, true, 1000);
-    assert_true(crowd.received_count >= (CLIENTS - 10) * 1000);
-    crowd.wanted_count = CLIENTS * 1000;
-    if (crowd.received_count < crowd.wanted_count)
-        run_crowd(&crowd);
     close_crowd(&crowd);
 }
 
