@@ -255,7 +255,9 @@ void workbase_replace(struct workbase *before, struct workbase *next)
 {
     // The same miners will want jobs again, so the next table is spared its growth.
     if (next != nullptr && next->jobs == nullptr && before->jobs_count > CHAINS_FIRST) {
-        next->chains_count = __builtin_stdc_bit_ceil(before->jobs_count + 1);
+        next->chains_count = CHAINS_FIRST;
+        while (next->chains_count <= before->jobs_count)
+            next->chains_count *= 2;
         next->jobs = memory_new(next->chains_count, sizeof(struct job *));
     }
     free(before->jobs);

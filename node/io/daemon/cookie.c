@@ -132,8 +132,8 @@ static void describe_search(struct cookie *cookie, char paths[][COOKIE_PATH_SIZE
 static void search(struct cookie *cookie)
 {
     char paths[LOCAL_LOGINS_COUNT][COOKIE_PATH_SIZE];
-    size_t first = 0;
-    for (size_t i = 0; i < LOCAL_LOGINS_COUNT; i++) {
+    enum local_login first = 0;
+    for (enum local_login i = 0; i < LOCAL_LOGINS_COUNT; i++) {
         local_login_path(cookie->params, cookie->data, i, paths[i], COOKIE_PATH_SIZE);
         first = strcmp(paths[i], cookie->path) == 0 ? i : first;
     }

@@ -93,7 +93,7 @@ static void try_cookies(const struct chain_params *chain, const char *data,
 {
     const struct pool_daemon daemon = {.url = found->url, .cookie_file = found->cookie};
     struct error refusal = found->error;
-    for (size_t i = 0; i < LOCAL_LOGINS_COUNT; i++) {
+    for (enum local_login i = 0; i < LOCAL_LOGINS_COUNT; i++) {
         local_login_path(chain, data, i, found->cookie, sizeof(found->cookie));
         if (access(found->cookie, R_OK) != 0)
             continue;
@@ -151,7 +151,7 @@ bool trial_daemon_is_usual(const char *data, const char *url, const char *cookie
         local_url(chain, usual);
         bool has_url = strcmp(url, usual) == 0 ||
                        (local_configured_url(chain, usual) && strcmp(url, usual) == 0);
-        for (size_t j = 0; has_url && j < LOCAL_LOGINS_COUNT; j++) {
+        for (enum local_login j = 0; has_url && j < LOCAL_LOGINS_COUNT; j++) {
             local_login_path(chain, data, j, usual, sizeof(usual));
             if (strcmp(cookie, usual) == 0)
                 return true;
