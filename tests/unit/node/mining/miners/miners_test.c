@@ -368,6 +368,7 @@ static struct held_handshakes *held(void)
     return &handshakes;
 }
 
+// The linker prescribes these names. NOLINTBEGIN(bugprone-reserved-identifier)
 typeof(gnutls_handshake) __real_gnutls_handshake, __wrap_gnutls_handshake;
 int __wrap_gnutls_handshake(gnutls_session_t session)
 {
@@ -391,6 +392,7 @@ bool __wrap_tls_stream_begin(struct tls_server *server, struct tls_identity *ide
     }
     return true;
 }
+// NOLINTEND(bugprone-reserved-identifier)
 
 UNIT_TEST(tls_handshakes_of_customers_never_delay_those_of_the_owner, set_up, tear_down)
 {
