@@ -196,8 +196,14 @@ export class WatchedPage {
     }
 
     // Opens another page of the dashboard, like a click on its link.
+    // The previous page stays for a moment, and it can be of the same kind as the new one.
     async goTo(name) {
-        await this.page.evaluate((hash) => { location.hash = hash; }, `#/${name}`);
+        const hash = await this.page.evaluate((wanted) => {
+            location.hash = wanted;
+            return location.hash; // as the browser encodes it
+        }, `#/${name}`);
+        await this.page.locator(`.page[data-hash=${JSON.stringify(hash)}]`)
+            .waitFor({ state: 'attached' });
         await this.waitUntilAt(name);
     }
 
