@@ -105,6 +105,11 @@ def script_reads(name: str) -> list[str]:
             *(f"build/asan/{path}" for path in built)]
 
 
+def e2e(step: str, names: Sequence[str]) -> Step:
+    return Step(step, ["asan-build"], [[E2E, *names]], packages=E2E_PACKAGES, npm=["tests/e2e"],
+                tests={name: script_reads(name) for name in names})
+
+
 def fuzzer_reads(name: str) -> list[str]:
     program = f"build/asan/tests/fuzz/{name}"
     return [FUZZ, program, f"{program}.data", f"{ROOT}/tests/fuzz/corpus/{name}"]
@@ -149,6 +154,9 @@ FULL_NODES = {"Bitcoin": "SHOAL_BITCOIND is not set",
               "Dogecoin": "SHOAL_DOGECOIND is not set"}
 PACKAGING = ["node/packaging", "tests/package"]
 E2E_PACKAGES = ["web", "e2e", "browser"]
+# These scripts take more time than all others together, so they have steps that can take turns.
+PAGE_SCRIPTS = ["dashboard", "dashboard_merged", "earnings"]
+OWNER_SCRIPTS = ["dashboard_admin", "first_start", "databases"]
 UPGRADE_SCRIPTS = [name for folder in ("slow/", "")
                    for name in scripts(folder, b"env.SHOAL_RELEASED")]
 # bitcoin_cash measures memory only in a build without sanitizers.
@@ -194,8 +202,9 @@ FULL = [
     Step("asan-build", [],
          build("asan", *PROGRAMS, "unit_tests", "vectors", "fuzzers", "bad_peer", "main_pool"),
          count_one, packages=["build", "test", "web"]),
-    Step("e2e", ["asan-build"], [[E2E, *scripts("")]], packages=E2E_PACKAGES, npm=["tests/e2e"],
-         tests={name: script_reads(name) for name in scripts("")}),
+    e2e("e2e", [name for name in scripts("") if name not in PAGE_SCRIPTS + OWNER_SCRIPTS]),
+    e2e("e2e-pages", PAGE_SCRIPTS),
+    e2e("e2e-owner", OWNER_SCRIPTS),
     vectors("asan-vectors", "asan-build", "asan")._replace(count_results=count_again),
     Step("fuzz", ["asan-build"], [[FUZZ, *FUZZERS]], is_patient=True,
          tests={name: fuzzer_reads(name) for name in FUZZERS}),
@@ -210,7 +219,7 @@ FULL = [
 ]
 # The slowest steps of --full, in groups of similar time. --turn runs only one of the groups.
 TURNS = [["unit-slow"], ["world-long"], ["asan-long-1"], ["asan-long-2", "asan-scenes"],
-         ["asan-medium", "sim"]]
+         ["asan-medium", "sim"], ["asan"], ["e2e-pages"], ["e2e-owner"]]
 INSTALLED = [
     Step("release", ["build"], [["node/packaging/release"], ["tests/package/release"]],
          packages=[*E2E_PACKAGES, "release", "cross", "package-test"], npm=["tests/e2e"]),
