@@ -1,6 +1,7 @@
 // The event CUSTOMER_MINES. A miner at the customers' port of site 0 finds links at a steady pace,
-// and reconnects after each. It and the fee's address are newcomers for the other rules, which
-// check their payouts and tax files. rule_fee.c judges whom its links credit.
+// and reconnects after each. rule_fee.c checks whether each link credits the miner or the address
+// that collects the fee. Both are also listed in `newcomers` of the stage, so the other rules check
+// their payouts and tax files like those of any miner.
 #ifndef SHOAL_TESTS_WORLD_SEARCH_CUSTOMER_H
 #define SHOAL_TESTS_WORLD_SEARCH_CUSTOMER_H
 
