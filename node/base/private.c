@@ -1,4 +1,5 @@
 #include "node/base/private.h"
+#include <ctype.h>
 #include <string.h>
 
 bool private_has_marks(const char *text)
@@ -17,9 +18,25 @@ struct error private_value(const char *format, ...)
     return error_make(PRIVATE_BEGIN "%s" PRIVATE_END, value.text);
 }
 
+// The first character that suggests a private word, or nullptr. Two dots with only digits between
+// them suggest an IP address, whereas a number such as 0.5 has only one.
+static const char *find_sign(const char *text)
+{
+    for (const char *at = text; *at != '\0'; at++) {
+        size_t digits = strspn(at + 1, "0123456789");
+        bool is_letter_next = isalpha((unsigned char)at[1]);
+        if (strchr("/\\\"@" PRIVATE_MARKS, *at) != nullptr ||
+            (*at == ':' && (is_letter_next || digits > 0)) ||
+            (*at == '.' && (is_letter_next || (digits > 0 && at[1 + digits] == '.' &&
+                                               isalnum((unsigned char)at[2 + digits])))))
+            return at;
+    }
+    return nullptr;
+}
+
 struct error private_foreign(const char *text)
 {
-    const char *begin = strpbrk(text, "/\\\"" PRIVATE_MARKS);
+    const char *begin = find_sign(text);
     if (begin == nullptr)
         return error_make("%s", text);
     while (begin > text && begin[-1] != ' ')
@@ -29,6 +46,19 @@ struct error private_foreign(const char *text)
     size -= begin[size - 1] == '.';
     return error_make("%.*s%s%s", (int)(begin - text), text,
                       private_value("%.*s", (int)size, begin).text, begin + size);
+}
+
+static bool is_open_at(const char *text, size_t at)
+{
+    while (at > 0 && !private_is_mark(text[at - 1]))
+        at--;
+    return at > 0 && text[at - 1] == PRIVATE_BEGIN[0];
+}
+
+struct error private_part(const char *text, size_t begin, size_t end)
+{
+    return error_make("%s%.*s%s", is_open_at(text, begin) ? PRIVATE_BEGIN : "", (int)(end - begin),
+                      text + begin, is_open_at(text, end) ? PRIVATE_END : "");
 }
 
 void private_unmark(char *text)

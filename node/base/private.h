@@ -30,10 +30,13 @@ bool private_has_marks(const char *text);
 // The formatted text, marked as a whole.
 struct error private_value(const char *format, ...) ERROR_FORMAT(1);
 // For a text that another program has written, such as a full node's reason for a refusal. Its
-// private parts are unknown, so it is marked from the first word that may be a URL, a path or a
-// quoted name to its end. A plain reason such as "bad-cb-amount" stays public.
+// private parts are unknown, so it is marked from the first word that may be a URL, a path, a host,
+// an IP or mail address, or a quoted name, to its end. A reason like "bad-cb-amount" stays public.
 struct error private_foreign(const char *text);
 
+// The bytes from `begin` up to `end`. If either lies inside a private value, the part gets the
+// missing mark, so that the value stays hidden and the text around the part stays public.
+struct error private_part(const char *text, size_t begin, size_t end);
 // Removes the marks, and keeps the text between them.
 void private_unmark(char *text);
 // Appends the text as visitors see it; nothing if all of it is private. If the text was cut inside

@@ -8,6 +8,7 @@
 #include <string.h>
 #include "node/notify/messages/draft.h"
 #include "node/base/memory.h"
+#include "node/base/private.h"
 #include "node/coin/chain_names.h"
 #include "node/view/problems/kinds.h"
 #include "stratum/shares/advice.h"
@@ -266,9 +267,11 @@ static void write_problem(const struct draft *draft)
 {
     const struct notify_event *event = draft->event;
     size_t size = first_sentence(event->text);
-    const char *more = event->text + size + strspn(event->text + size, ". ");
+    const struct error rest =
+        private_part(event->text, size + strspn(event->text + size, ". "), strlen(event->text));
+    const char *more = rest.text;
     snprintf(draft->message->code, sizeof(draft->message->code), "%s", event->code);
-    draft_title(draft, "%.*s", (int)size, event->text);
+    draft_title(draft, "%s", private_part(event->text, 0, size).text);
     draft_text(draft, "%s%s%s", more, more[0] == '\0' ? "" : " ", event->advice);
     if (draft->message->text[0] == '\0')
         draft_text(draft, "The dashboard has the details.");
@@ -292,25 +295,25 @@ static void write_solved(const struct draft *draft)
     // After a restart only the stored code tells the kind of a problem.
     enum problem_kind kind = view_problem_of_code(event->code, &coin);
     bool is_aux = coin == COIN_AUX && draft->pool->aux_chain != nullptr;
-    int size = (int)first_sentence(event->text);
+    const struct error problem = private_part(event->text, 0, first_sentence(event->text));
     duration_of(&event->facts[0], duration);
     snprintf(draft->message->code, sizeof(draft->message->code), "%s", event->code);
     draft_title(draft, "Solved%s%s: %s", is_aux ? " for " : "",
                 is_aux ? chain_title(&draft->pool->aux_chain->params) : "", good_news_of(kind));
     // This problem ends by its age, which must not read as if the block had been accepted.
     if (kind == PROBLEM_BLOCK_REJECTED)
-        draft_text(draft, "The node no longer shows \"%.*s\". A rejected block pays nothing.", size,
-                   event->text);
+        draft_text(draft, "The node no longer shows \"%s\". A rejected block pays nothing.",
+                   problem.text);
     else if (kind == PROBLEM_BLOCK_LOST)
         draft_text(
             draft,
-            "The node no longer shows \"%.*s\". The Blocks page lists the blocks that remain lost.",
-            size, event->text);
+            "The node no longer shows \"%s\". The Blocks page lists the blocks that remain lost.",
+            problem.text);
     else if (kind == PROBLEM_UPDATE_REMINDER)
         draft_text(draft, "It ends on the day of the coin's upgrade even without an update. If you "
                           "have not checked for a newer shoal, do so now.");
     else
-        draft_text(draft, "The problem \"%.*s\" lasted %s.", size, event->text, duration);
+        draft_text(draft, "The problem \"%s\" lasted %s.", problem.text, duration);
 }
 
 // Without zeros at the end: "0.063".

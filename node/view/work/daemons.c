@@ -155,10 +155,12 @@ struct view_quote view_quote(const char *foreign)
             write_u8(&safe, (uint8_t)*at++);
     }
     write_u8(&safe, 0);
-    size_t end = (safe.size < sizeof(quote.text) ? safe.size : sizeof(quote.text)) - 1;
+    size_t size_max = sizeof(quote.text) - strlen(PRIVATE_END);
+    size_t end = (safe.size < size_max ? safe.size : size_max) - 1;
     while (end > 0 && (safe.data[end] & 0xc0) == 0x80) // inside a character of UTF-8
         end--;
-    memcpy(quote.text, safe.data, end);
+    const struct error cut = private_part((const char *)safe.data, 0, end);
+    memcpy(quote.text, cut.text, strlen(cut.text));
     buffer_clear(&safe);
     return quote;
 }

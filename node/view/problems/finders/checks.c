@@ -1,5 +1,6 @@
 // The problems that the self-check finds (node/mining/self_check/self_check.h).
 #include <string.h>
+#include "node/base/private.h"
 #include "node/view/work/daemons.h"
 #include "node/view/problems/search.h"
 #include "node/view/work/upstream.h"
@@ -85,9 +86,10 @@ static enum finding find_refused_share(struct problem_search *search)
         return FINDING_UNKNOWN;
     if (check->state != SELF_CHECK_REFUSED || check->user[0] == '\0')
         return await_check(search);
+    struct view_quote worker = view_quote(worker_or_address(check->user));
+    private_unmark(worker.text); // the Workers page shows it to visitors, too
     write_format(&search->text, "%s refused the test block of a miner. The worker is \"%s\".",
-                 problem_daemon_product(search, coin),
-                 view_quote(worker_or_address(check->user)).text);
+                 problem_daemon_product(search, coin), worker.text);
     write_format(&search->advice,
                  "Reason: %s. The node's own test block was not refused, so the miner is the "
                  "likely cause, and a block that it finds would be lost. Check its firmware and "

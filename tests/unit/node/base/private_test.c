@@ -53,7 +53,7 @@ UNIT_TEST(cut_at_either_end_shows_no_part_of_a_value)
     }
 }
 
-UNIT_TEST(foreign_text_is_private_from_its_first_url_path_or_name)
+UNIT_TEST(foreign_text_is_private_from_its_first_url_path_address_or_name)
 {
     static const char *const cases[][2] = {
         {"bad-cb-amount", "bad-cb-amount"},
@@ -62,6 +62,13 @@ UNIT_TEST(foreign_text_is_private_from_its_first_url_path_or_name)
         {"cannot open C:\\Users\\anna", "cannot open [hidden]"},
         {"ask zmq://attic:28332 or attic", "ask [hidden]"},
         {"wallet \"anna smith\" is locked", "wallet [hidden]"},
+        {"too many logins from 203.0.113.7.", "too many logins from [hidden]."},
+        {"banned: 2001:db8::7 for a day", "banned: [hidden]"},
+        {"cannot reach attic:28332", "cannot reach [hidden]"},
+        {"cannot resolve attic.example", "cannot resolve [hidden]"},
+        {"confirm anna@attic first", "confirm [hidden]"},
+        {"pool refuses: the minimum is 0.5. Raise it.",
+         "pool refuses: the minimum is 0.5. Raise it."},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct error text = private_foreign(cases[i][0]);

@@ -259,6 +259,42 @@ WORLD_TEST_V1(no_problem_of_a_full_node_shows_its_url, ONLY_V1)
     end(&walk);
 }
 
+static const char *refuse_test_blocks(struct walk *walk, unsigned count, const char *reason)
+{
+    struct world *world = walk->scene.world;
+    coin_daemon_script_proposals(walk->scene.daemon,
+                                 (struct proposal_script){.count = count, .text = reason});
+    begin(walk);
+    world_advance(world, 3 * MINUTE);
+    return json_as_text(world, json_get(client_read(walk->visitor, "status"), "alerts"));
+}
+
+WORLD_TEST_V1(advice_stays_readable_after_a_reason_that_is_cut_in_its_private_part, ONLY_V1)
+{
+    struct walk walk = {.scene = scene_prepare(world)};
+    const char *reason = world_text(world, "no route to %s %0130d", plant(&walk, "10.9.8.7"), 0);
+    const char *alerts = refuse_test_blocks(&walk, 1000, reason);
+    const char *advice = text_at(client_read(walk.owner, "status"), "alerts.0.advice");
+    assert_contains(alerts, world_text(world, "no route to [hidden]%s", strrchr(advice, '0') + 1));
+    visit_all(&walk);
+    end(&walk);
+}
+
+WORLD_TEST_V1(name_of_a_worker_is_public_even_if_it_looks_like_a_host, ONLY_V1)
+{
+    struct scene scene = scene_prepare(world);
+    shoal_configure(scene.node, "http-plain = 1");
+    coin_daemon_script_proposals(scene.daemon,
+                                 (struct proposal_script){.count = 1, .text = "bad-version"});
+    shoal_start(scene.node);
+    world_advance(world, 5 * SECOND);
+    rig_submit(rig_start(scene.node, "ben.shed.left"), SHARE_GRAIN);
+    world_advance(world, MINUTE);
+    struct json_value status = client_read(client_new(scene.node, "visitor"), "status");
+    assert_string_equal(text_at(status, "alerts.0.code"), "share_refused");
+    assert_contains(text_at(status, "alerts.0.text"), "shed.left");
+}
+
 WORLD_TEST_V1(no_problem_shows_the_proxy, ONLY_V1)
 {
     struct walk walk = {.scene = scene_prepare(world)};

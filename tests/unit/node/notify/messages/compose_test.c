@@ -1,5 +1,6 @@
 // The texts of notifications, for everybody and for one address, and their history.
 #include "node/notify/messages/compose.h"
+#include "node/base/private.h"
 #include "node/coin/test_networks.h"
 #include "node/notify/messages/backlog.h"
 #include "node/notify/messages/digest.h"
@@ -344,6 +345,33 @@ UNIT_TEST(problem_is_told_with_the_advice_of_the_dashboard)
         assert_true(compose_message(&event, &pool, nullptr, &message));
         assert_string_not_equal(message.title, "Solved: The problem is over");
     }
+}
+
+static void expect_for_visitors(const char *text, const char *wanted)
+{
+    struct buffer shown = BUFFER_ON_STACK(MESSAGE_TEXT_SIZE);
+    private_write_hidden(&shown, text);
+    write_u8(&shown, '\0');
+    assert_string_equal((const char *)shown.data, wanted);
+}
+
+// The detector cuts a long text, and with it the mark that ends the value.
+UNIT_TEST(private_value_that_is_cut_and_has_two_sentences_stays_hidden)
+{
+    struct notify_message message;
+    struct notify_fact fact = {.since = {NOW_MS}, .until = {NOW_MS}};
+    struct notify_event event = {.kind = "problem",
+                                 .facts = &fact,
+                                 .count = 1,
+                                 .code = "upstream",
+                                 .text = "It says " PRIVATE_BEGIN "anna.example. It is in Osl",
+                                 .advice = "Replace it."};
+    assert_true(compose_message(&event, farm_pool(), nullptr, &message));
+    expect_for_visitors(message.title, "It says [hidden]");
+    expect_for_visitors(message.text, "[hidden] Replace it.");
+    event.kind = "solved";
+    assert_true(compose_message(&event, farm_pool(), nullptr, &message));
+    expect_for_visitors(message.text, "The problem \"It says [hidden]\" lasted 0 s.");
 }
 
 UNIT_TEST(change_of_the_chain_is_for_the_operator_only)
