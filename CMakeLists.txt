@@ -9,7 +9,7 @@ if(CMAKE_VERSION VERSION_LESS 4.4) # the next command would name no remedy
     "${tools_remedy}")
 endif()
 cmake_minimum_required(VERSION 4.4)
-project(shoal VERSION 0.9.0 LANGUAGES C)
+project(shoal VERSION 0.10.0 LANGUAGES C)
 
 option(SHOAL_SANITIZE "AddressSanitizer and UndefinedBehaviorSanitizer" OFF)
 option(SHOAL_TSAN "ThreadSanitizer" OFF)

@@ -13,7 +13,7 @@ config: {}
   # SHOAL_HTTP_HOST: pool.example.org # host of an ingress
 
 # Image built from node/packaging/Dockerfile.
-image: shoal:0.9.0
+image: shoal:0.10.0
 # Each pod is a node of its own, with its own identity and copy of the share-chain. More than one
 # needs authorityKey or certificate. The pods are seeds for each other.
 replicas: 1

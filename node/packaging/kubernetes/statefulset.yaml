@@ -83,7 +83,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: node
-          image: shoal:0.9.0
+          image: shoal:0.10.0
           env:
             - {name: SHOAL_SETUP, value: "0"}
             - {name: SHOAL_UPNP, value: "0"}

@@ -4,7 +4,7 @@ import { sdk } from './sdk'
 import { createSetupCode, showSetupCode } from './setupCode'
 
 const current = VersionInfo.of({
-  version: '0.9.0:0',
+  version: '0.10.0:0',
   releaseNotes: { en_US: 'See the upgrade notes in the manual.' },
   migrations: { up: async () => {}, down: IMPOSSIBLE },
 })

@@ -10,7 +10,7 @@ services:
 
   node:
     # Replace it by the published image with its digest: Umbrel does not build images.
-    image: shoal:0.9.0
+    image: shoal:0.10.0
     user: "1000:1000"
     # Creates the account that Umbrel shows for this app, before the first start.
     entrypoint:

@@ -4,7 +4,7 @@ storage:
   dataRoot: data
 category: crypto
 name: shoal for Bitcoin Cash
-version: "0.9.0"
+version: "0.10.0"
 tagline: Mine together, without a pool operator
 description: >-
   On the first start, the app asks for a code: it is the password that Umbrel shows for this app. Leave the field

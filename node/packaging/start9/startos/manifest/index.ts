@@ -17,7 +17,7 @@ export const manifest = setupManifest({
   volumes: ['main'],
   images: {
     // The published image of node/packaging/Dockerfile.
-    shoal: { source: { dockerTag: 'shoal:0.9.0' }, arch: ['x86_64', 'aarch64'] },
+    shoal: { source: { dockerTag: 'shoal:0.10.0' }, arch: ['x86_64', 'aarch64'] },
   },
   dependencies: {
     bitcoind: {
