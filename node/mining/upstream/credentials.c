@@ -4,6 +4,7 @@
 #include <string.h>
 #include <strings.h>
 #include "node/coin/address.h"
+#include "node/coin/cashaddr.h"
 
 static void write_options(const struct miner_options *options, const struct aux_chain *chain,
                           char text[MINER_OPTIONS_TEXT_SIZE])
@@ -84,6 +85,26 @@ void credentials_write(const struct credentials *patterns, const struct credenti
            sizeof(login->password));
     if (login->password[0] == '\0') // Some pools refuse an empty password.
         snprintf(login->password, sizeof(login->password), "x");
+}
+
+bool credentials_respell(const struct chain_params *chain, struct credentials *login)
+{
+    char address[ADDRESS_SIZE_MAX], user[sizeof(login->user)];
+    struct script script;
+    size_t size = 0;
+    while (isalnum((unsigned char)login->user[size]) || login->user[size] == ':')
+        size++;
+    if (chain->cashaddr_prefix == nullptr ||
+        address_decode(chain, login->user, size, &script) != ADDRESS_OK ||
+        !address_encode(chain, &script, address))
+        return false;
+    bool has_prefix = cashaddr_prefix_size(login->user, size) > 0;
+    size_t skipped = has_prefix ? cashaddr_prefix_size(address, strlen(address)) : 0;
+    if (snprintf(user, sizeof(user), "%s%s", address + skipped, login->user + size) >=
+        (int)sizeof(user))
+        return false;
+    memcpy(login->user, user, strlen(user) + 1);
+    return true;
 }
 
 bool credentials_pay_miner(const struct credentials *patterns)

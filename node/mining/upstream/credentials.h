@@ -38,6 +38,9 @@ void credentials_read_miner(struct credentials_miner *out, const struct stratum_
 // `patterns`: the user name is then "{address}.{worker}", and the password has the options.
 void credentials_write(const struct credentials *patterns, const struct credentials_miner *miner,
                        struct credentials *login);
+// If the user name begins with a CashAddr, removes its prefix or adds the missing one. The payee
+// stays the same. Returns false if it has changed nothing.
+bool credentials_respell(const struct chain_params *chain, struct credentials *login);
 // True if the pool pays the miner's own address, and no account. In "account.{address}", the
 // address is only the name of a worker.
 bool credentials_pay_miner(const struct credentials *patterns);

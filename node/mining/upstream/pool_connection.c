@@ -560,6 +560,20 @@ static void on_answered(void *context, const struct upstream_answer *answer)
     measure(connection, is_rejected);
 }
 
+// Some pools refuse the prefix of a CashAddr, and others demand it. So a refused login is tried
+// again with the other spelling. Returns false if there is no such attempt; the next one then has
+// the first spelling again.
+static bool respell_user(const struct pool_connection *connection)
+{
+    struct pool_login *login = connection->login;
+    if (login == nullptr || pool_of(connection)->url.is_own_pool)
+        return false;
+    struct credentials other = login->profile.credentials;
+    if (credentials_respell(connection->logins->options->chain, &other))
+        login->respelled ^= 1u << connection->pool;
+    return (login->respelled >> connection->pool & 1) != 0;
+}
+
 // A pool without the auxiliary chain refuses its address, and some pools accept only "x". So a
 // refused login is tried again with fewer options. It keeps solo, which decides the payee, and it
 // keeps that address while the node's own jobs would earn both coins.
@@ -586,7 +600,8 @@ static void on_ended(void *context, enum upstream_end end, const struct error *e
     struct pool_connection *connection = context;
     enum pool_connection_state state = connection->state;
     // A pool that has asked for a new connection is expected to close the old one.
-    if (state == CONNECTION_LEAVING || (end == UPSTREAM_REFUSED && reduce_options(connection)))
+    if (state == CONNECTION_LEAVING ||
+        (end == UPSTREAM_REFUSED && (respell_user(connection) || reduce_options(connection))))
         pool_connection_drop(connection);
     else if (state != CONNECTION_RETIRED)
         fail(connection, end, error->text);
@@ -675,6 +690,8 @@ struct pool_connection *pool_connection_open(struct pool_logins *logins,
             address_encode(whole->chain, &names->profile.payout, miner.address);
         credentials_write(nullptr, &miner, &credentials);
     }
+    if ((names->respelled >> route->pool & 1) != 0)
+        credentials_respell(whole->chain, &credentials);
     enum passed_options passed = connection->passed = names->passed[route->pool];
     double floor = pool_login_update_needs(names, pool_logins_now(logins)).difficulty_floor;
     connection->floor_asked =

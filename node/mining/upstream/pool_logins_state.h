@@ -90,7 +90,8 @@ struct pool_login {
     struct pool_connection *next;    // replaces `current` with its first job
     struct pool_route redirect;      // for the next connection; none if `redirects` is 0
     enum passed_options passed[CONFIG_LIST_MAX]; // for the next connection to each pool
-    uint32_t refusing;                           // bit mask of the pools that refuse its name
+    uint32_t respelled; // bit mask of the pools that get its name from credentials_respell
+    uint32_t refusing;  // bit mask of the pools that refuse its name
     struct mono_time refusing_until; // when those pools are retried, unless the login has work
     struct answers answers[CONFIG_LIST_MAX]; // by the number of the pool
     struct pool_flaw flaws[CONFIG_LIST_MAX]; // likewise

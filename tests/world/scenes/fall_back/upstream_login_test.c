@@ -14,9 +14,9 @@ struct stage {
 };
 
 // A started node whose daemon is down, with two fall-back pools.
-static struct stage begin(struct world *world)
+static struct stage begin_in(struct scene scene)
 {
-    struct scene scene = scene_prepare(world);
+    struct world *world = scene.world;
     struct stage stage = {.world = world,
                           .node = scene.node,
                           .first = foreign_pool_new(world, "first"),
@@ -28,6 +28,11 @@ static struct stage begin(struct world *world)
                     foreign_pool_url(stage.first), foreign_pool_url(stage.second));
     shoal_start(stage.node);
     return stage;
+}
+
+static struct stage begin(struct world *world)
+{
+    return begin_in(scene_prepare(world));
 }
 
 static struct rig *connect_rig(struct shoal *node, struct rig_options options)
@@ -489,6 +494,29 @@ WORLD_TEST(pool_that_refuses_the_options_gets_fewer_but_always_solo)
     world_advance(world, 10 * MINUTE);
     assert_int_equal(foreign_pool_counts(stage.first).connections, 4);
     assert_int_equal(shoal_logged(stage.node, "only with fewer options"), 1);
+}
+
+WORLD_TEST(pool_that_refuses_one_spelling_of_a_cash_address_gets_the_other)
+{
+    static const char *const spellings[] = {"bchreg:qz693kls2hz9clfx9fxwfkn8359qwxdejqcxmmndfh",
+                                            "qz693kls2hz9clfx9fxwfkn8359qwxdejqcxmmndfh"};
+    for (size_t own = 0; own < 2; own++, world = world_begin_again(world)) {
+        struct stage stage = begin_in(scene_prepare_cash(world));
+        const char *user = world_text(world, "%s.rig", spellings[own]);
+        const char *other = world_text(world, "%s.rig", spellings[1 - own]);
+        stage.settings->refused_user = user;
+        struct rig *rig = connect_rig(
+            stage.node, (struct rig_options){.address = spellings[own], .password = "team=reef"});
+        assert_contains(assert_mines_for(world, rig, stage.first), "team=reef");
+        assert_int_equal(foreign_pool_credited(stage.first, other), 1);
+        assert_int_equal(shoal_logged(stage.node, FAILED), 0);
+
+        // If the pool refuses both spellings, the login moves on with the miner's own.
+        stage.settings->fault = FOREIGN_REFUSES;
+        foreign_pool_hang_up(stage.first, nullptr, 0);
+        assert_mines_for(world, rig, stage.second);
+        assert_int_equal(foreign_pool_credited(stage.second, user), 1);
+    }
 }
 
 WORLD_TEST(miner_of_two_coins_works_for_a_pool_of_one_coin)

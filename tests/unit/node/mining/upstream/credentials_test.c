@@ -1,5 +1,6 @@
 // User name and password at a fall-back pool, for a miner that lacks some of the values.
 #include "node/mining/upstream/credentials.h"
+#include <stdio.h>
 #include <string.h>
 #include "tests/support/unit.h"
 
@@ -36,4 +37,29 @@ UNIT_TEST(result_that_is_too_long_is_cut)
     credentials_write(&patterns, &longest, &login);
     assert_in_range(strlen(login.user), 2 * strlen(longest.address), sizeof(login.user) - 1);
     assert_null(strchr(login.user, '.'));
+}
+
+#define CASH "qz693kls2hz9clfx9fxwfkn8359qwxdejqcxmmndfh"
+
+static void assert_respelled(const char *chain, const char *user, const char *expected)
+{
+    struct credentials login = {};
+    snprintf(login.user, sizeof(login.user), "%s", user);
+    assert_int_equal(credentials_respell(chain_params_by_name(chain), &login),
+                     strcmp(user, expected) != 0);
+    assert_string_equal(login.user, expected);
+}
+
+UNIT_TEST(only_a_cash_address_that_is_the_payee_has_another_spelling)
+{
+    const char *cash = "bitcoincash-regtest";
+    assert_respelled(cash, "bchreg:" CASH, CASH);
+    assert_respelled(cash, CASH "_rig", "bchreg:" CASH "_rig");
+    assert_respelled(cash, "QZ693KLS2HZ9CLFX9FXWFKN8359QWXDEJQCXMMNDFH.Rig", "bchreg:" CASH ".Rig");
+    assert_respelled(cash, "ana." CASH, "ana." CASH);
+    const char *segwit = "BC1QW508D6QEJXTDG4Y5R3ZARVARY0C5XW7KV8F3T4.rig";
+    assert_respelled("bitcoin", segwit, segwit);
+    char full[250];
+    snprintf(full, sizeof(full), CASH ".%0206d", 0);
+    assert_respelled(cash, full, full); // the prefix would cut off the worker's name
 }
