@@ -333,6 +333,7 @@ static void follow_plan(struct mining *mining, struct now now)
     bool has_books = mining->books->ledger != nullptr;
     if (has_books) {
         follow_tip(mining, now);
+        tip_ages_follow_store(&mining->tip_ages, mining->core->store);
         follow_line(mining, now);
     }
     work_set_doubts(work, mining->doubt.state == LINE_IN_DOUBT, mining->tip_ages.state == TIPS_OLD);

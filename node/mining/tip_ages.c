@@ -1,4 +1,6 @@
+//   RECORD_OLD_TIPS   no key -> one byte: 1 in the state TIPS_OLD, otherwise 0
 #include "node/mining/tip_ages.h"
+#include "sharechain/store/record.h"
 
 #define OLD_COUNT_MIN 10
 #define STEADY_MIN_S  120 // a shorter series is one late delivery
@@ -48,6 +50,27 @@ void tip_ages_follow_clock(struct tip_ages *ages, struct now now)
 {
     if (ages->state == TIPS_OLD)
         tip_ages_follow(ages, ages->last.height, ages->last.time_s, now);
+}
+
+static void load(struct tip_ages *ages, struct store *store)
+{
+    struct buffer value = BUFFER_ON_STACK(1);
+    enum found found = record_get(store, RECORD_OLD_TIPS, RECORD_NO_KEY, &value);
+    ages->is_loaded = found != FOUND_LATER;
+    ages->is_stored_old = found == FOUND_YES && value.size == 1 && value.data[0] == 1;
+    if (ages->is_stored_old && ages->state == TIPS_UNDECIDED)
+        ages->state = TIPS_OLD;
+}
+
+void tip_ages_follow_store(struct tip_ages *ages, struct store *store)
+{
+    if (!ages->is_loaded)
+        load(ages, store);
+    if (!ages->is_loaded || ages->is_stored_old == (ages->state == TIPS_OLD))
+        return;
+    ages->is_stored_old = !ages->is_stored_old;
+    const uint8_t value = ages->is_stored_old ? 1 : 0;
+    record_put(store, RECORD_OLD_TIPS, RECORD_NO_KEY, (struct bytes_view){&value, 1});
 }
 
 static void arrival_record(struct codec *codec, const char *name, struct tip_arrival *arrival)

@@ -6,6 +6,7 @@
 
 #include <stdint.h>
 #include "node/base/encoding/codec.h"
+#include "sharechain/store/store.h"
 
 // A block has the time of its job, so an age of a minute or two is normal.
 #define TIP_OLD_S 600
@@ -25,6 +26,8 @@ struct tip_ages {
     struct tip_arrival last;
     struct tip_arrival first_old;
     uint32_t old_count; // consecutive old tips, starting with first_old
+    bool is_loaded;     // the store has answered
+    bool is_stored_old; // the store has TIPS_OLD
 };
 
 // Call at each turn of the loop with the newest block of the work's source, if that was found
@@ -33,6 +36,9 @@ void tip_ages_follow(struct tip_ages *ages, int64_t height, int64_t time_s, stru
 // Call at each turn of the loop, also without work. A corrected clock can make the last tip
 // current.
 void tip_ages_follow_clock(struct tip_ages *ages, struct now now);
+// Call at each turn of the loop, after the other two. Keeps TIPS_OLD across a restart, which does
+// not correct a clock, and after which the detection would take another ten blocks.
+void tip_ages_follow_store(struct tip_ages *ages, struct store *store);
 // The age of the last tip at its arrival, by the present setting of the clock.
 int64_t tip_ages_last_s(const struct tip_ages *ages, struct now now);
 // True if the last tip was neither old nor dated far ahead.

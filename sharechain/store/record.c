@@ -73,6 +73,7 @@ static const struct record_row kinds[RECORD_KINDS_COUNT] = {
     [RECORD_HANDED] = KIND(STORE_META, "handed"),
     [RECORD_BARRED] = KIND(STORE_META, "barred"),
     [RECORD_FIRSTS] = CARRIED(STORE_META, "firsts", CARRY_MERGE),
+    [RECORD_OLD_TIPS] = CARRIED(STORE_META, "tips-old", CARRY_REPLACE),
     [RECORD_HOME_ADDRESS] = KIND(STORE_META, "home-address"),
     [RECORD_HOT_DEVICE] = CARRIED(STORE_META, "hot", CARRY_REPLACE),
     [RECORD_RULES] = KIND(STORE_META, "rules"),

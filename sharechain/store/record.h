@@ -63,6 +63,7 @@ enum record_kind {
     RECORD_HANDED,          // mining/daemons/blocks_handed.c
     RECORD_BARRED,          // mining/loans/borrower_bars.c
     RECORD_FIRSTS,          // mining/firsts.c
+    RECORD_OLD_TIPS,        // mining/tip_ages.c
     RECORD_HOME_ADDRESS,    // mining/miners/home_address.c
     RECORD_HOT_DEVICE,      // mining/devices/heat.c
     RECORD_RULES,           // io/pool/kept.c

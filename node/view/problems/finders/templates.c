@@ -27,11 +27,14 @@ static enum finding find_old_tips(struct problem_search *search)
     bool is_borrowed = block_template_is_borrowed(work->block_template);
     bool is_at_risk = are_blocks_at_risk(search->view, work->block_template) &&
                       !view_choice_is_in_reserve(search->view, COIN_OWN);
-    units_duration(tip_ages_last_s(ages, view_now(search->view)), age);
+    // After a restart, the node may not have the age of any block yet.
+    bool has_age = ages->last.time_s != 0;
+    units_duration(has_age ? tip_ages_last_s(ages, view_now(search->view)) : TIP_OLD_S, age);
     write_format(&search->text,
-                 "New blocks are about %s old when they arrive. This machine's clock is ahead, or "
+                 "New blocks are %s %s old when they arrive. This machine's clock is ahead, or "
                  "%s gets them late.",
-                 age, is_borrowed ? "a peer's full node" : "your full node");
+                 has_age ? "about" : "over", age,
+                 is_borrowed ? "a peer's full node" : "your full node");
     if (is_at_risk)
         write_text(&search->text, " A block that your miners find would probably be lost.");
     write_text(&search->text, " The node makes no jobs for the pool meanwhile.");

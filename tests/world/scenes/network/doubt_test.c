@@ -332,6 +332,38 @@ WORLD_TEST(majority_with_a_fast_clock_costs_no_more_credit_than_that_until_the_d
     assert_in_range(lost, 0, 10);
 }
 
+static void restart_large(const struct club *club)
+{
+    shoal_stop(club->large.node);
+    shoal_start(club->large.node);
+    world_until(club->world, node_peers(club->large.node) > 0, MINUTE);
+    world_advance(club->world, MINUTE);
+}
+
+WORLD_TEST(old_tips_outlast_a_restart_until_a_block_is_current)
+{
+    struct club club = begin(world, "");
+    host_set_clock(shoal_host(club.large.node), HOUR);
+    for (int i = 0; i < 10; i++) {
+        world_advance(world, MINUTE);
+        mine_outside(&club);
+    }
+    restart_large(&club);
+    assert_string_equal(choice_of(club.large.node), "solo old_tips");
+
+    // The newest block is too old to show that the clock is right.
+    shoal_stop(club.large.node);
+    set_clock(&club);
+    world_advance(world, 6 * MINUTE);
+    shoal_start(club.large.node);
+    AWAIT_CHOICE(club.large.node, "solo old_tips", MINUTE);
+    mine_outside(&club);
+    AWAIT_CHOICE(club.large.node, "pool daemon", MINUTE);
+    world_advance(world, 6 * MINUTE);
+    restart_large(&club);
+    assert_string_equal(choice_of(club.large.node), "pool daemon");
+}
+
 // The first block after the daemon's return is too old to show that the clock is right.
 WORLD_TEST(clock_that_is_set_while_the_daemon_is_down_ends_old_tips)
 {
