@@ -218,7 +218,8 @@ struct network *network_new(const struct env *env, const struct network_config *
     network->wake_at = now.mono;
     network->knock_at = now.mono;
     network->publish_at = MONO_NEVER;
-    network->switch_at = MONO_NEVER;
+    network->switch_votes.warned = config->warned_level;
+    network->switch_at = config->warned_level != 0 ? now.mono : MONO_NEVER;
     network->save_at.ms = now.mono.ms + NETWORK_SAVE_MS;
     network->silent_at = MONO_NEVER;
     network->alone_at.ms = now.mono.ms + NETWORK_ALONE_MS;

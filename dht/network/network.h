@@ -116,6 +116,7 @@ struct network_config {
     uint32_t window_levels; // only this many levels count as work; 0: all do
     // Coin level of the newest change of rules that this node implements; 0: none.
     uint32_t switch_level;
+    uint32_t warned_level;     // of a warning that continues from the previous process; 0: none
     uint32_t switch_ahead_max; // levels; a peer's claim of a later change is ignored
     size_t inbound_max;        // 0: default of peers.h; same for the next one
     size_t outbound_max;

@@ -26,6 +26,33 @@ bool swarm_rules_load(struct swarm *swarm)
     return found != FOUND_LATER;
 }
 
+static void write_warning(struct swarm *swarm)
+{
+    // The warning names a height, because owners compare it with that of their daemon. Before fast
+    // blocks have begun, this height may be too low.
+    struct pace pace = header_chain_best(sharechain_headers(swarm->core->sharechain))->pace;
+    int64_t height = pace_first_height(pace, (struct level){swarm->warned_level});
+    snprintf(swarm->rule_change, sizeof(swarm->rule_change),
+             "the rules of the pool change: update before block %" PRId64, height);
+    log_event(swarm->core->log, LOG_WARN, "network", swarm->rule_change, LOG_I64("height", height),
+              LOG_TEXT("what_to_do", advice));
+}
+
+static bool is_warning_past(const struct swarm *swarm)
+{
+    const struct header_node *best = header_chain_best(sharechain_headers(swarm->core->sharechain));
+    return swarm->warned_level <= header_level(best).number;
+}
+
+// No majority can withdraw a warning whose level has passed, so only a restart ends a false one.
+uint32_t swarm_rules_resume(struct swarm *swarm)
+{
+    if (swarm->warned_level <= swarm_rules_switch(swarm) || is_warning_past(swarm))
+        return 0;
+    write_warning(swarm);
+    return swarm->warned_level;
+}
+
 void swarm_rules_change(struct swarm *swarm, struct level level)
 {
     uint8_t bytes[4];
@@ -41,23 +68,15 @@ void swarm_rules_change(struct swarm *swarm, struct level level)
         return;
     }
     swarm->rule_change_since = net_loop_now(swarm->core->loop).wall;
-    // The warning names a height, because owners compare it with that of their daemon. Before fast
-    // blocks have begun, this height may be too low.
-    struct pace pace = header_chain_best(sharechain_headers(swarm->core->sharechain))->pace;
-    int64_t height = pace_first_height(pace, level);
-    snprintf(swarm->rule_change, sizeof(swarm->rule_change),
-             "the rules of the pool change: update before block %" PRId64, height);
-    log_event(swarm->core->log, LOG_WARN, "network", swarm->rule_change, LOG_I64("height", height),
-              LOG_TEXT("what_to_do", advice));
+    write_warning(swarm);
 }
 
 // After the change, the peers of an outdated node are outdated too, so their votes prove nothing.
 static bool has_current_rules(const struct swarm *swarm)
 {
-    const struct header_node *best = header_chain_best(sharechain_headers(swarm->core->sharechain));
     if (swarm->warned_level != 0 && swarm->warned_level <= swarm_rules_switch(swarm))
         return true;
-    if (swarm->warned_level != 0 && swarm->warned_level <= header_level(best).number)
+    if (swarm->warned_level != 0 && is_warning_past(swarm))
         return false;
     return swarm->network != nullptr &&
            network_has_current_rules(swarm->network, net_loop_now(swarm->core->loop));

@@ -186,9 +186,9 @@ struct swarm {
     uint64_t blocks_arrived;
     char other_pool_advice[450], no_peer_advice[700], silent_advice[SWARM_ADVICE_SIZE];
     char refusal_advice[SWARM_ADVICE_SIZE];
-    char rule_change[64]; // the warning; empty: none
-    struct wall_time rule_change_since;
-    uint32_t warned_level; // of the last warning, also from an earlier run; 0: none
+    char rule_change[64];               // the warning; empty: none
+    struct wall_time rule_change_since; // 0: it is from an earlier run, and so is no news
+    uint32_t warned_level;              // of the last warning, also from an earlier run; 0: none
     // Loan requests, kept until the engine starts
     struct mono_time poll_headers_at;
     struct loan_trust trust;
@@ -280,6 +280,8 @@ bool swarm_is_continued(const struct swarm *swarm);
 // rules.c. swarm_rules_change gets the coin level for which most peers announce a change of rules,
 // or 0 if they no longer do.
 bool swarm_rules_load(struct swarm *swarm); // false if the store cannot be read
+// Shows the stored warning again if it still applies, and returns its level; otherwise 0.
+uint32_t swarm_rules_resume(struct swarm *swarm);
 void swarm_rules_change(struct swarm *swarm, struct level level);
 uint32_t swarm_rules_switch(const struct swarm *swarm); // `switch` of the own HELLO
 

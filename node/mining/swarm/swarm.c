@@ -284,6 +284,7 @@ static void begin(struct swarm *swarm)
         .needs_peers = needs_peers(swarm),
         .window_levels = swarm->core->pool->version >= 3 ? swarm->core->pool->window_blocks : 0,
         .switch_level = swarm_rules_switch(swarm),
+        .warned_level = swarm_rules_resume(swarm),
         .switch_ahead_max = SWITCH_AHEAD_S / swarm->core->pool->chain->spacing,
         .inbound_max = config->peer_inbound,
         .outbound_max = config->peer_outbound,

@@ -77,6 +77,15 @@ WORLD_TEST(three_newer_peers_cause_a_warning_after_an_hour_that_outlasts_them)
     assert_int_equal(node_height(scene.node), 1);
     shoal_stop(scene.node);
     shoal_start(scene.node);
+    world_until(world, warns(scene.node, "5000"), SECOND);
+    assert_true(shoal_upgrade(scene.node));
+    world_until(world, warns(scene.node, "5000"), SECOND);
+    world_advance(world, 10 * MINUTE);
+    assert_int_equal(inbox_count(hook, WARNING "5000"), 1);
+    shoal_stop(scene.node);
+    shoal_set_switch(scene.node, 5000);
+    shoal_start(scene.node);
+    world_advance(world, SECOND);
     assert_false(warns(scene.node, ""));
 }
 
@@ -113,6 +122,7 @@ WORLD_TEST(outdated_peers_do_not_solve_a_change_that_has_passed_but_an_update_wi
     const struct lasting lasting = {
         .node = scene.node, .hook = hook, .limit_ms = 15 * MINUTE, .span_ms = 14 * MINUTE};
     lasting_keep("rule_change", &lasting);
+    assert_false(warns(scene.node, "")); // the warning may have been false
     for (size_t i = 0; i < 3; i++)
         shoal_stop(voters.nodes[i]);
     shoal_stop(scene.node);
