@@ -26,7 +26,8 @@ struct luck_span {
 static const struct column span_columns[] = {
     COLUMN("name", luck_span, name, TEXT, nullptr, .words = "day week all", .head = "period"),
     COLUMN("since", luck_span, since, TIME,
-           "When the span begins: not before the oldest link whose credits are known."),
+           "When the span begins: not before the oldest link whose credits are known, or the "
+           "oldest of the pool's last 2000 blocks."),
     COLUMN("found", luck_span, found, COUNT, "Blocks of its own coin that the pool found.",
            .head = "blocks (COIN)"),
     COLUMN("found_here", luck_span, found_here, COUNT, "Of these, found by miners of this node.",
@@ -118,6 +119,18 @@ static int64_t known_since(const struct document_sources *sources)
                : wall_seconds(view_now(sources->view).wall);
 }
 
+// Returns the time from which the ledger has all blocks of the pool; 0 if it has dropped none.
+static int64_t blocks_since(const struct document_sources *sources)
+{
+    struct ledger_list blocks = ledger_blocks(sources->books->ledger, COIN_OWN);
+    size_t count = 0;
+    for (size_t i = blocks.count; i > 0; i--) {
+        if (ledger_is_pool_block(blocks.items[i - 1]) && ++count == LEDGER_OWN_MAX)
+            return blocks.items[i - 1]->time;
+    }
+    return 0;
+}
+
 static void put_spans(struct sink *sink, const void *)
 {
     const struct document_sources *sources = sink->context;
@@ -127,9 +140,10 @@ static void put_spans(struct sink *sink, const void *)
     const size_t count = sizeof(spans) / sizeof(spans[0]);
     int64_t now = wall_seconds(view_now(sources->view).wall);
     int64_t known = known_since(sources); // earlier blocks do not count
+    int64_t kept = blocks_since(sources), oldest = kept > known ? kept : known;
     for (size_t i = 0; i < count; i++) {
         int64_t begin = spans[i].length_s == 0 ? 0 : now - spans[i].length_s;
-        spans[i].since = begin > known ? begin : known;
+        spans[i].since = begin > oldest ? begin : oldest;
     }
     add_expected(sources, spans, count);
     add_found(sources, spans, count, known);

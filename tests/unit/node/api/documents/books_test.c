@@ -560,6 +560,35 @@ UNIT_TEST(luck_expects_what_the_credited_work_finds, node_fixture_set_up, node_f
     answer_clear(&answer);
 }
 
+UNIT_TEST(luck_counts_no_work_from_before_the_oldest_kept_block, node_fixture_set_up,
+          node_fixture_tear_down)
+{
+    struct node_fixture *fixture = *state;
+    struct ledger *ledger = fixture->node.books.ledger;
+    struct answer answer;
+    double expected;
+    node_fixture_grow(fixture, 40, 3);
+    const struct link_view tip = sharechain_tip(fixture->node.sharechain);
+    for (uint32_t i = 1; i <= LEDGER_OWN_MAX; i++) {
+        const struct ledger_block facts = {.id = {{(uint8_t)i, (uint8_t)(i >> 8)}},
+                                           .height = 1000 + i,
+                                           .time = tip.time,
+                                           .payout_script = {.size = 1},
+                                           .link_height = tip.height};
+        ledger_add(ledger, &facts)->upkeep.is_stored = true;
+    }
+    ask(&fixture->node, &answer, "{\"command\":\"luck\"}");
+    struct json_value all = json_next(json_next(json_first(json_get(answer.root, "spans"))));
+    const struct header_node *best =
+        header_chain_best(sharechain_headers(fixture->node.sharechain));
+    assert_int_equal(get_u64(all, "since"), tip.time);
+    assert_int_equal(get_u64(all, "found"), LEDGER_OWN_MAX);
+    assert_true(json_to_double(json_get(all, "expected"), &expected));
+    assert_true(fabs(expected * ledger_block_work(best->bits) / u256_to_double(&tip.credits) - 1) <
+                1e-9);
+    answer_clear(&answer);
+}
+
 UNIT_TEST(luck_uses_the_bits_of_each_block, node_fixture_set_up, node_fixture_tear_down)
 {
     static struct chain_params asert;
