@@ -30,6 +30,14 @@ void book_clock_follow(struct book_clock *clock, int64_t block_s, struct now now
         clock->block_at.ms = 1000 * block_s;
 }
 
+void book_clock_see_old_blocks(struct book_clock *clock, int64_t age_s, struct now now)
+{
+    if (clock->is_confirmed || 1000 * age_s <= BLOCK_OFF_MS)
+        return;
+    clock->is_confirmed = true;
+    clock->offset_ms = now.wall.ms - now.mono.ms - 1000 * age_s;
+}
+
 struct now book_clock_now(const struct book_clock *clock, struct now now)
 {
     if (clock != nullptr && clock->is_confirmed &&

@@ -4,7 +4,8 @@
 // After a start the clock is unconfirmed. The time is then the machine's, and records must not age
 // by it. A block within two hours of the clock confirms it. From then on the time runs with the
 // monotonic clock, and follows a jump of the machine's clock only if a new block is nearer to the
-// new time than to the old one.
+// new time than to the old one. If new blocks keep arriving more than two hours old, the machine's
+// clock has been ahead since the start, and the time begins at that of a block instead.
 //
 // Shares, links and peers use the machine's clock (node/mining/clock.h). No I/O.
 #ifndef SHOAL_NODE_BOOKS_BOOK_CLOCK_H
@@ -21,6 +22,9 @@ struct book_clock {
 
 // Call it at each turn of the loop. block_s: Unix time of the daemon's newest block; 0: unknown.
 void book_clock_follow(struct book_clock *clock, int64_t block_s, struct now now);
+// Call it while new blocks steadily look old. age_s: the age of the last one at its arrival, by the
+// machine's clock.
+void book_clock_see_old_blocks(struct book_clock *clock, int64_t age_s, struct now now);
 
 // Converts a reading of the machine's clocks to this clock's time.
 struct now book_clock_now(const struct book_clock *clock, struct now now);

@@ -259,8 +259,10 @@ static void follow_books(struct mining *mining, struct now now)
         .is_behind = mining->chain_news.seen.is_behind,
         .aux = mining->merged.block_template,
         .block_s = clock_block_time(&mining->clock, mining->work.block_template)};
+    struct book_clock *clock = &mining->books->clock;
+    if (mining->tip_ages.state == TIPS_OLD)
+        book_clock_see_old_blocks(clock, tip_ages_last_s(&mining->tip_ages, now), now);
     books_follow(mining->books, &tips, now);
-    const struct book_clock *clock = &mining->books->clock;
     if (!mining->has_tidied_bans && book_clock_is_confirmed(clock))
         mining->has_tidied_bans =
             bans_remove_ended(mining->core->store, book_clock_reached(clock, now));
