@@ -103,6 +103,7 @@ enum loss_sign {
     SIGN_GIVEN_UP = 1 << 11,   // it was found here, and this node can no longer deliver it
     SIGN_DOUBTED = 1 << 12,    // a lender has taken it, but the lent tips do not confirm that
     SIGN_DISPUTED = 1 << 13,   // the node's daemon has it, but the coin may have left its branch
+    SIGN_CUT_OFF = 1 << 14,    // it was replaced while the daemon of its template was behind
 };
 
 #define LOSS_REASON_SIZE 48

@@ -13,6 +13,9 @@
 //     it was found here, and its delivery has failed             undelivered
 //     otherwise                                                  none
 //   the chain had passed its height long before it was found     stale
+//   it was replaced while the daemon of its template was behind:
+//     its rival is dated long after it                           undelivered
+//     otherwise                                                  unknown
 //   the chain had time to take it, or its delivery has failed    undelivered
 //   its rival came at about the same time, or replaced it        race
 //   the node did not watch at that time                          unknown
@@ -300,17 +303,15 @@ static bool has_leapt(const struct loss_pass *pass)
            tip->seen_at.ms - before->seen_at.ms >= RACE_MS;
 }
 
-// True if the header of its rival is much older than the block.
-static bool is_dated_late(const struct loss_pass *pass, const struct ledger_block *block)
+// The seconds from the date of its rival's header until the block was mined; 0 if that is unknown.
+static int64_t seconds_after_rival(const struct loss_pass *pass, const struct ledger_block *block)
 {
     const struct header_node *header = ledger_find_header(pass->ledger, pass->best, block->height);
     uint32_t rival_time = header != nullptr ? header->time : 0;
     // An auxiliary header is as old as its template, so a race that the node has seen counts more.
     if (header == nullptr && is_of_own_template(block) && !has_sign(block, SIGN_CONTESTED))
         rival_time = block->loss.rival_time;
-    return rival_time != 0 && !has_easy_blocks(pass) &&
-           mined_at(pass, block) - rival_time >
-               (is_of_own_template(block) ? STALE_FIND_S : STALE_HEADER_S);
+    return rival_time == 0 || has_easy_blocks(pass) ? 0 : mined_at(pass, block) - rival_time;
 }
 
 static unsigned observe_replacement(const struct loss_pass *pass, const struct ledger_block *block)
@@ -320,10 +321,16 @@ static unsigned observe_replacement(const struct loss_pass *pass, const struct l
     // A daemon that has merely stopped may have missed the end of a race.
     bool was_cut_off = (is_new && block_is_paying(block) && pass->tracker->is_daemon_behind) ||
                        (has_just_left && has_leapt(pass));
+    int64_t late_s = seconds_after_rival(pass, block);
+    int64_t margin_s = is_of_own_template(block) ? STALE_FIND_S : STALE_HEADER_S;
+    unsigned signs = SIGN_REPLACED;
     // The state of this node's daemon is no evidence against a block on another node's template.
-    bool is_on_dead_tip =
-        has_sign(block, SIGN_DEAD_TIP) || (was_cut_off && is_of_own_template(block));
-    return SIGN_REPLACED | (is_on_dead_tip || is_dated_late(pass, block) ? SIGN_STALE : 0);
+    // An own block may have lost a race before the daemon was cut off, so only the dates tell.
+    if (has_sign(block, SIGN_CUT_OFF) || (was_cut_off && is_of_own_template(block))) {
+        signs |= SIGN_CUT_OFF | (-late_s > STALE_S ? SIGN_OVERDUE : 0);
+        margin_s = STALE_S;
+    }
+    return signs | (has_sign(block, SIGN_DEAD_TIP) || late_s > margin_s ? SIGN_STALE : 0);
 }
 
 // True for an auxiliary find that only a lender's word supports.
@@ -390,6 +397,11 @@ static bool has_failed_delivery(const struct loss_pass *pass, const struct ledge
            has_waited(pass, block, wait_ms);
 }
 
+static enum block_loss judge_cut_off(const struct ledger_block *block)
+{
+    return has_sign(block, SIGN_OVERDUE) ? LOSS_UNDELIVERED : LOSS_UNKNOWN;
+}
+
 static enum block_loss judge_find(const struct loss_pass *pass, const struct ledger_block *block)
 {
     const struct mono_time seen_at = block->loss.seen_at;
@@ -404,6 +416,8 @@ static enum block_loss judge_find(const struct loss_pass *pass, const struct led
         return LOSS_NONE;
     if (has_sign(block, SIGN_STALE))
         return LOSS_STALE;
+    if (has_sign(block, SIGN_CUT_OFF))
+        return judge_cut_off(block);
     if (has_sign(block, SIGN_CONTESTED | SIGN_WAS_IN_CHAIN))
         return LOSS_RACE;
     if (has_failed || has_sign(block, SIGN_OVERDUE))
@@ -439,6 +453,8 @@ static enum block_loss judge_foreign(const struct loss_pass *pass, const struct 
         return LOSS_FALSE_CLAIM;
     if (has_work && has_sign(block, SIGN_STALE))
         return LOSS_STALE;
+    if (has_sign(block, SIGN_CUT_OFF))
+        return judge_cut_off(block);
     if (is_valid || has_sign(block, SIGN_CONTESTED))
         return LOSS_RACE;
     return has_work && has_sign(block, SIGN_OVERDUE) ? LOSS_UNDELIVERED : LOSS_UNKNOWN;

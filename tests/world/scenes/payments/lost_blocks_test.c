@@ -496,19 +496,27 @@ WORLD_TEST(block_that_arrives_after_all_ends_its_problem)
     assert_int_equal(count_at(lost_of(finder, COIN_OWN), ""), 0);
 }
 
-WORLD_TEST(solo_block_is_lost_although_a_stuck_daemon_still_has_it)
+// The rival of a solo block comes this much later. Returns the finder's alarms.
+static size_t lose_at_stuck_daemon(struct world *world, int64_t rival_ms, const char *loss)
 {
     struct pair pair = begin_apart(world);
     rig_submit(rig_start_with(pair.finder.node, "cho", RIG_ANY, "solo"), SHARE_BLOCK);
+    world_advance(world, rival_ms);
     go_on(world, pair.scene.daemon, 4);
     rig_submit(pair.scene.rig, SHARE_LINK);
     world_advance(world, 11 * MINUTE);
     restart(pair.finder);
-    assert_loss(pair.finder, COIN_OWN, "stale");
+    assert_loss(pair.finder, COIN_OWN, loss);
     assert_string_equal(text_at(shoal_ask(pair.finder.node, "blocks"), "blocks.0.place"),
                         "orphaned");
     assert_int_equal(notified(pair.finder, "lost_block"), 1);
-    assert_int_equal(alarms(pair.finder), 1);
+    return alarms(pair.finder);
+}
+
+WORLD_TEST(solo_block_is_lost_although_a_stuck_daemon_still_has_it)
+{
+    assert_int_equal(lose_at_stuck_daemon(world, SECOND, "unknown"), 0); // it may have been a race
+    assert_int_equal(lose_at_stuck_daemon(world_begin_again(world), 3 * MINUTE, "undelivered"), 1);
 }
 
 WORLD_TEST(block_of_a_peer_has_lost_a_race_although_a_stuck_daemon_still_has_it)

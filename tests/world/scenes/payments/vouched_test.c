@@ -229,6 +229,35 @@ WORLD_TEST(reorganisation_below_maturity_takes_the_payments_back)
     assert_same_files(&club, 2);
 }
 
+// The lender's daemon gets a rival first, and that of a third member gets the friend's block.
+WORLD_TEST(auxiliary_block_that_wins_its_race_late_is_paid_at_maturity)
+{
+    struct club club = begin(world);
+    struct scene other = club.scene;
+    other.aux_daemon = coin_daemon_new(world, "other-aux", "devchain-aux");
+    coin_daemon_connect(other.aux_daemon, club.scene.aux_daemon);
+    struct shoal *third = scene_add_node(&other, "third");
+    shoal_configure(third, SECRET "\nlend-templates = 0");
+    shoal_seed(third, club.scene.node);
+    shoal_start(third);
+    scene_await_work(third);
+    world_advance(world, MINUTE);
+    coin_daemon_isolate(other.aux_daemon, true);
+    const struct rig_share share = rig_find(club.rig, SHARE_AUX_BLOCK);
+    coin_daemon_mine(club.scene.aux_daemon, 1);
+    rig_send(club.rig, &share);
+    world_advance(world, MINUTE);
+    const struct coin_block block = coin_daemon_tip(other.aux_daemon);
+    assert_string_equal(text_at(shoal_ask(club.friend, "blocks"), "aux.lost.0.id"), block.id);
+    restart(&club, 5 * SECOND);
+    coin_daemon_mine(other.aux_daemon, 2);
+    coin_daemon_isolate(other.aux_daemon, false);
+    await_work(&club);
+    bury(&club, MATURITY);
+    assert_true(has_row(&club, block));
+    assert_int_equal(count_at(shoal_ask(club.friend, "blocks"), "aux.lost"), 0);
+}
+
 WORLD_TEST(payment_is_notified_once_at_maturity)
 {
     struct club club = begin(world);

@@ -275,9 +275,26 @@ static enum block_loss judge_after_leap(struct watch *watch, int at_s, int64_t t
 
 LOSS_TEST(auxiliary_daemon_was_cut_off_if_it_gains_three_heights_after_a_pause)
 {
-    assert_int_equal(judge_after_leap(*state, 30, 13), LOSS_STALE);
+    assert_int_equal(judge_after_leap(*state, 30, 13), LOSS_UNKNOWN);
     assert_int_equal(judge_after_leap(*state, 29, 13), LOSS_RACE);
     assert_int_equal(judge_after_leap(*state, 30, 12), LOSS_RACE);
+}
+
+// The scan reads the rival later, here after a restart.
+LOSS_TEST(find_of_a_daemon_that_was_cut_off_is_a_fault_only_by_the_date_of_its_rival)
+{
+    static const struct {
+        int rival_s;
+        enum block_loss loss;
+    } cases[] = {
+        {-121, LOSS_STALE}, {-120, LOSS_UNKNOWN}, {120, LOSS_UNKNOWN}, {121, LOSS_UNDELIVERED}};
+    struct watch *watch = *state;
+    for (size_t i = 0; i < 4; i++) {
+        judge_after_leap(watch, 30, 13);
+        reopen(watch->test);
+        block_of(watch)->loss.rival_time = time_at(watch, cases[i].rival_s);
+        assert_int_equal(by_daemon(watch, 40, 14, RIVAL), cases[i].loss);
+    }
 }
 
 LOSS_TEST(leap_is_no_evidence_on_a_coin_with_headers)
