@@ -260,7 +260,8 @@ static void follow_books(struct mining *mining, struct now now)
         .aux = mining->merged.block_template,
         .block_s = clock_block_time(&mining->clock, mining->work.block_template)};
     struct book_clock *clock = &mining->books->clock;
-    if (mining->tip_ages.state == TIPS_OLD)
+    // A stored verdict says nothing about the age of the first blocks after a restart.
+    if (mining->tip_ages.state == TIPS_OLD && mining->tip_ages.is_measured)
         book_clock_see_old_blocks(clock, tip_ages_last_s(&mining->tip_ages, now), now);
     books_follow(mining->books, &tips, now);
     if (!mining->has_tidied_bans && book_clock_is_confirmed(clock))

@@ -26,8 +26,10 @@ static void count_old_tip(struct tip_ages *ages)
     int64_t arrived_in_s = (ages->last.at.ms - ages->first_old.at.ms) / 1000;
     int64_t mined_in_s = ages->last.time_s - ages->first_old.time_s;
     bool is_catching_up = arrived_in_s < STEADY_MIN_S || 2 * arrived_in_s < mined_in_s;
-    if (!is_catching_up)
+    if (!is_catching_up) {
         ages->state = TIPS_OLD;
+        ages->is_measured = true;
+    }
     ages->old_count = 0;
 }
 

@@ -130,17 +130,21 @@ WORLD_TEST(statement_has_the_day_of_the_blocks_once_they_refute_a_clock_that_is_
 {
     struct site site = begin(world);
     struct shoal *node = site.scene.node;
-    shoal_stop(node);
-    host_set_clock(shoal_host(node), 3 * DAY);
-    shoal_start(node);
-    for (int i = 0; i < 10; i++) {
+    // The second start finds the stored verdict on old blocks, but has measured none.
+    for (size_t start = 0; start < 2; start++) {
+        shoal_stop(node);
+        host_set_clock(shoal_host(node), 3 * DAY);
+        shoal_start(node);
+        for (int i = 0; i < 10; i++) {
+            world_advance(world, MINUTE);
+            coin_daemon_mine(site.scene.daemon, 1);
+        }
         world_advance(world, MINUTE);
-        coin_daemon_mine(site.scene.daemon, 1);
+        const char *name = world_text(world, "ana.new%zu", start);
+        rig_submit(rig_start_with(node, name, RIG_V1, nullptr), SHARE_PLAIN);
     }
-    world_advance(world, MINUTE);
-    rig_submit(rig_start_with(node, "ana.new", RIG_V1, nullptr), SHARE_PLAIN);
     site.client = client_with_role(node, "viewer");
-    assert_int_equal(workers_in_statement(&site, "since=2027-01-01&until=2027-01-01"), 3);
+    assert_int_equal(workers_in_statement(&site, "since=2027-01-01&until=2027-01-01"), 4);
     assert_int_equal(workers_in_statement(&site, "since=2027-01-02"), 0);
     assert_int_equal(inbox_count(site.hook, "summary"), 0);
 }
