@@ -226,7 +226,7 @@ size_t network_ban(struct network *network, const struct ip *address, int64_t ms
 // Whether mining may start as far as peers are concerned (docs/protocol/protocol.md, section 9,
 // Synced).
 bool network_is_synced(const struct network *network);
-// True if the pool has a secret, and no peer has shared the own chain in the last NETWORK_ALONE_MS
+// True with needs_peers, if no peer has shared the own chain in the last NETWORK_ALONE_MS
 // (docs/protocol/protocol.md, section 9, The same chain). A first node is never apart.
 bool network_is_apart(const struct network *network);
 void network_set_first_node(struct network *network, bool is_first_node);

@@ -1,6 +1,6 @@
 // Finds out whether a peer shares the own chain (docs/protocol/protocol.md, section 9, The same
 // chain). An open connection does not show that, because a line can pass small messages and drop
-// shares. A HELLO can be forged, so it is evidence only where a secret keeps strangers out.
+// shares. A stranger can forge a HELLO, but that only keeps the node minting.
 //
 // Equal work counts like the same link. After an idle window, no chain has recent work, so no node
 // fetches another's, and only a new link joins them. Work ages without a new link, so nodes with
@@ -9,11 +9,6 @@
 #include "dht/network/state.h"
 
 #define APART_LOOK_MS 1000 // miners wait for the result
-
-static bool applies(const struct network *network)
-{
-    return network->config.membership->is_private;
-}
 
 static bool has_equal_work(const struct network *network, const struct chain_tip *claim)
 {
@@ -45,7 +40,7 @@ static struct comparison compare_tips(const struct network *network)
 void network_same_chain_init(struct network *network, struct now now)
 {
     const struct network_config *config = &network->config;
-    bool is_apart = applies(network) && !config->was_synced && !config->is_first_node;
+    bool is_apart = !config->was_synced && !config->is_first_node;
     network->same_chain =
         (struct same_chain){.is_apart = is_apart, .apart_at = MONO_NEVER, .look_at = MONO_NEVER};
     if (is_apart)
@@ -83,8 +78,6 @@ static void note_tip(struct same_chain *state, const struct hash256 *id, struct 
 void network_same_chain_follow(struct network *network, struct now now)
 {
     struct same_chain *state = &network->same_chain;
-    if (!applies(network))
-        return;
     note_tip(state, &network->tip.id, now);
     const struct comparison peers = compare_tips(network);
     bool was_apart = state->is_apart;
@@ -110,11 +103,12 @@ struct mono_time network_same_chain_deadline(const struct network *network)
 bool network_owes_work(const struct stream *stream)
 {
     const struct chain_tip *own = &stream->network->tip;
-    return applies(stream->network) && !hash_equal(&stream->tip.id, &own->id) &&
+    return !hash_equal(&stream->tip.id, &own->id) &&
            u256_compare(&stream->sent_work, &own->work) != 0;
 }
 
 bool network_is_apart(const struct network *network)
 {
-    return network->same_chain.is_apart && !network->config.is_first_node;
+    const struct network_config *config = &network->config;
+    return network->same_chain.is_apart && config->needs_peers && !config->is_first_node;
 }

@@ -137,7 +137,7 @@ struct swarm_problem swarm_twin_problem(const struct swarm *swarm);
 struct swarm_problem swarm_rules_problem(const struct swarm *swarm);
 // Whether the node has caught up with its peers, or needs none.
 bool swarm_is_synced(const struct swarm *swarm);
-// As network_is_apart. A node of a site is never apart.
+// As network_is_apart. A node of a site can be apart only in a built-in pool.
 bool swarm_is_apart(const struct swarm *swarm);
 // Whether the node may mine for the pool as far as peers are concerned: it is synced, and not
 // apart. While it may not, swarm_problem has a text.

@@ -65,8 +65,7 @@ static void follow_lead(const struct judge *judge, const struct site *site, bool
     if (!lead->lasts.is_on)
         lead->height = own;
     spell_set(&lead->lasts,
-              stage->plan->pool == PLAN_PRIVATE && !is_exempt && !site->is_elsewhere &&
-                  highest < lead->height && lead->height <= own &&
+              !is_exempt && !site->is_elsewhere && highest < lead->height && lead->height <= own &&
                   stage_now(stage) - site->changed_ms > DELAY_LOOK,
               stage_now(stage));
 }

@@ -83,8 +83,7 @@ static enum finding find_apart(struct problem_search *search)
     const struct swarm *swarm = search->mining->swarm;
     struct swarm_problem apart = swarm_problem(swarm);
     if (apart.cause != SWARM_CAUSE_APART)
-        return problem_absent_unless(search->view->config->secret[0] != '\0' &&
-                                     !swarm_may_mint(swarm));
+        return problem_absent_unless(!swarm_may_mint(swarm));
     problem_begin_sentence(&search->text, apart.text);
     write_format(&search->advice, "%s%s", apart.advice, search->clock.hint);
     return problem_add(search, (struct view_problem){});

@@ -490,9 +490,12 @@ WORLD_TEST(member_that_returns_after_pruning_mines_solo_while_its_only_peer_is_o
 
 // Its clock is so late that it holds back the founder's newest links, although they are dated
 // early.
+// The founder is a site, and so goes on finding links although no peer accepts them.
 WORLD_TEST(first_sync_that_does_not_end_becomes_a_problem)
 {
     struct club club = found(scene_prepare(world), "upnp = 0");
+    shoal_configure(club.scene.node, "site = 1");
+    shoal_reload(club.scene.node);
     world_advance(world, HOUR);
     rig_submit(club.scene.rig, SHARE_LINK);
     host_set_clock(shoal_host(club.friend), -30 * MINUTE);

@@ -318,7 +318,7 @@ static void set_clock(const struct club *club)
 // Its links become due an hour late, so the loss begins and ends that much later.
 WORLD_TEST(majority_with_a_fast_clock_costs_no_more_credit_than_that_until_the_detection)
 {
-    struct club club = begin(world, "");
+    struct club club = begin(world, SITE);
     host_set_clock(shoal_host(club.large.node), HOUR);
     const char *links[10 + 7];
     for (size_t i = 0; i < 10 + 7; i++) {

@@ -1,10 +1,11 @@
-// In a pool with a secret, a node mines for the pool only while a peer shares its chain.
+// A node mines for the pool only while a peer shares its chain.
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/command.h"
 #include "tests/world/scenes/network/cluster.h"
 #include "tests/world/scenes/notifications/lasting.h"
 
 #define SECRET        "secret = 5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a"
+#define NO_SECRET     "upnp = 0"
 #define WINDOW_BLOCKS 8
 
 struct club {
@@ -68,9 +69,9 @@ static void repair_line(const struct club *club)
     host_set_narrow(shoal_host(club->nodes[0]), shoal_host(club->nodes[1]), false);
 }
 
-WORLD_TEST(members_whose_line_passes_no_shares_mine_solo_and_lose_no_credit)
+static void assert_narrow_line_costs_no_credit(struct world *world, const char *settings)
 {
-    struct club club = begin(world, SECRET, "");
+    struct club club = begin(world, settings, "");
     const char *link = rig_submit(club.rigs[1], SHARE_LINK);
     world_advance(world, 15 * SECOND);
     narrow_line(&club);
@@ -95,10 +96,20 @@ WORLD_TEST(members_whose_line_passes_no_shares_mine_solo_and_lose_no_credit)
     assert_true(node_credits(club.nodes[0], link));
 }
 
+WORLD_TEST(members_whose_line_passes_no_shares_mine_solo_and_lose_no_credit)
+{
+    assert_narrow_line_costs_no_credit(world, SECRET);
+}
+
+WORLD_TEST(pool_without_a_secret_needs_a_peer_on_the_chain_too)
+{
+    assert_narrow_line_costs_no_credit(world, NO_SECRET);
+}
+
 WORLD_TEST(owner_is_told_until_a_peer_has_the_chain_again)
 {
     struct inbox *hook = inbox_new(world, "hook");
-    struct club club = begin(world, SECRET, "");
+    struct club club = begin(world, NO_SECRET, "");
     shoal_configure(club.nodes[0], "notify = http://hook/");
     shoal_reload(club.nodes[0]);
     const struct lasting lasting = {.node = club.nodes[0], .hook = hook};
@@ -118,14 +129,12 @@ WORLD_TEST(member_that_is_apart_prefers_its_fall_back_pool)
     assert_true(has_choice(club.nodes[0], "solo", "apart"));
 }
 
-WORLD_TEST(site_and_pool_without_a_secret_need_no_peer_on_their_chain)
+WORLD_TEST(site_needs_no_peer_on_its_chain)
 {
-    for (int is_site = 0; is_site < 2; is_site++, world = world_begin_again(world)) {
-        struct club club = begin(world, is_site ? SECRET "\nsite = 1" : "upnp = 0", "");
-        narrow_line(&club);
-        world_advance(world, 10 * MINUTE);
-        assert_true(has_choice(club.nodes[0], "pool", nullptr));
-    }
+    struct club club = begin(world, SECRET "\nsite = 1", "");
+    narrow_line(&club);
+    world_advance(world, 10 * MINUTE);
+    assert_true(has_choice(club.nodes[0], "pool", nullptr));
 }
 
 // The founder's clock is so late that it ignores the friend's links, and still lends templates.
