@@ -2,12 +2,11 @@
 // second Dogecoin address, and those of an earlier coin.
 import { shoalWithInput } from './lib/api_client.mjs';
 import { WatchedPage, withBrowser } from './lib/browser.mjs';
-import { WAIT_S, check, checkEqual, part, script, waitFor } from './lib/checks.mjs';
+import { check, checkEqual, part, script } from './lib/checks.mjs';
 import { MergedScene, Scene } from './lib/devchain_scene.mjs';
 import { httpAnswer } from './lib/http.mjs';
 import { signIn } from './lib/settings_steps.mjs';
 
-const MATURITY = 100;
 const PASSWORD = 'a password for tests';
 const SUMS = '.card:has(#sums)';
 const end = (address) => address.slice(-6);
@@ -65,17 +64,6 @@ async function judgeNews(scene, watched) {
                                () => watched.page.isHidden('#news'));
 }
 
-/** Only mature payments count after a change of coin. @param {MergedScene} scene */
-async function mature(scene) {
-    for (const daemon of [scene.daemon, scene.auxDaemon])
-        await daemon.rpc.call('generate', MATURITY);
-    await waitFor('the payments to mature', WAIT_S, async () => {
-        const address = scene.address('p2wpkh');
-        const { payments } = await scene.node.ask('payment_rows', { address });
-        return payments.every((payment) => payment.is_mature);
-    });
-}
-
 async function judgeEarlierCoin(scene, watched, total) {
     await watched.goTo('payments');
     await watched.checkText('after a change of coin, the earlier payments are summed', SUMS,
@@ -113,7 +101,6 @@ await script('own_payments', () => withBrowser(async (browser) => {
     await part('news', () => judgeNews(merged, watched));
     watched.judgeQuiet('two coins');
     await watched.close();
-    await part('maturity', () => mature(merged));
     await merged.node.process.stop();
 
     const later = await Scene.begin('later', {

@@ -10,14 +10,14 @@ struct blocks_load {
     enum coin coin;
     enum coin role; // decides the format of the records
     struct block_array *blocks;
-    int64_t mature_height; // of the highest block that was mature; 0: there is none
+    bool has_failed;
 };
 
-static void drop(struct block_array *blocks, size_t i)
+static void drop_last(struct block_array *blocks)
 {
-    free(blocks->items[i]->outputs);
-    free(blocks->items[i]);
-    blocks->items[i] = blocks->items[--blocks->count];
+    struct ledger_block *last = blocks->items[--blocks->count];
+    free(last->outputs);
+    free(last);
 }
 
 static bool has_block(const struct block_array *blocks, const struct hash256 *id)
@@ -29,20 +29,17 @@ static bool has_block(const struct block_array *blocks, const struct hash256 *id
     return false;
 }
 
-// True unless the block was mature or orphaned. Also finds the highest mature block.
-static bool note_state(struct blocks_load *load, int64_t height, enum block_state state)
-{
-    if ((state == BLOCK_MATURE || state == BLOCK_VOUCHED) && height > load->mature_height)
-        load->mature_height = height;
-    return state == BLOCK_PENDING || state == BLOCK_IN_CHAIN;
-}
-
-// Adds a copy of the block.
+// Adds a copy, unless the block has payments: a crash can come between them and its state.
 static void add(struct blocks_load *load, struct ledger_block block)
 {
     struct block_array *blocks = load->blocks;
+    uint32_t time;
     block.coin = load->coin;
     if (block.outputs_count == 0 || has_block(blocks, &block.id))
+        return;
+    const enum found paid = payments_find(load->store, &block, &time);
+    load->has_failed |= paid == FOUND_LATER;
+    if (paid != FOUND_NO)
         return;
     block.outputs = memory_copy(block.outputs, block.outputs_count * sizeof(*block.outputs));
     blocks->items = memory_grow((void *)blocks->items, blocks->count, &blocks->capacity,
@@ -59,18 +56,12 @@ static bool load_block(void *context, struct bytes_view key, struct bytes_view v
     read_bytes(&name, block.id.bytes, sizeof(block.id.bytes));
     // The longer key is that of the state of the block before it. A pending block has none.
     if (!reader_is_done(&name)) {
-        const bool is_last =
-            blocks->count > 0 && hash_equal(&blocks->items[blocks->count - 1]->id, &block.id);
-        const enum block_state state = value.size == 1 ? value.data[0] : BLOCK_PENDING;
-        if (!note_state(load, block.height, state) && is_last)
-            drop(blocks, blocks->count - 1);
-        else if (is_last)
-            blocks->items[blocks->count - 1]->state = state;
+        if (blocks->count > 0 && hash_equal(&blocks->items[blocks->count - 1]->id, &block.id))
+            drop_last(blocks);
         return true;
     }
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     ledger_block_fields(&codec, &block);
-    block.state = BLOCK_PENDING;
     if (codec_is_done(&codec))
         add(load, block);
     free(block.outputs);
@@ -84,8 +75,8 @@ static bool load_find(void *context, struct bytes_view, struct bytes_view value)
     struct ledger_block block = {.coin = load->role};
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     ledger_find_fields(&codec, &block);
-    if (!codec_is_done(&codec) || !note_state(load, block.height, block.state) || !block.is_solo ||
-        (block.state == BLOCK_PENDING && block_is_refused(&block)))
+    if (!codec_is_done(&codec) || !block.is_solo || block.state != BLOCK_PENDING ||
+        block_is_refused(&block))
         return true;
     struct coinbase_output output = block_solo_output(&block);
     block.time = (uint32_t)block.find.found_at;
@@ -102,26 +93,6 @@ static int compare_blocks(const void *a, const void *b)
                                          : hash_compare(&left->id, &right->id);
 }
 
-// Removes the payments of each block that a reorganisation may have replaced since, and states a
-// gap for it. Payments stay if the block's state is outdated, as below a mature block, or was never
-// saved: such a block can be of any age. False if a read is pending.
-static bool withdraw_payments(const struct blocks_load *load, struct gaps *gaps)
-{
-    for (size_t i = load->blocks->count; i-- > 0;) {
-        struct ledger_block *block = load->blocks->items[i];
-        const enum found paid = payments_find(load->store, block, &block->time);
-        if (paid == FOUND_YES &&
-            (block->height < load->mature_height || block->state == BLOCK_PENDING)) {
-            drop(load->blocks, i);
-            continue;
-        }
-        if (paid == FOUND_LATER || !payments_set(load->store, block, false))
-            return false;
-        gaps_add(gaps, &(struct gap){GAP_LEFT_POOL, block->time, block->time + DISORDER_S});
-    }
-    return true;
-}
-
 static bool load_coin(struct ledger *ledger, uint8_t coin, const struct chain_params *chain)
 {
     struct block_array *blocks = &ledger->earlier_blocks[coin];
@@ -136,12 +107,11 @@ static bool load_coin(struct ledger *ledger, uint8_t coin, const struct chain_pa
                                          .visitor = load_find,
                                          .context = &load}};
     if (record_each(ledger->store, &walks[0]) == FOUND_LATER ||
-        record_each(ledger->store, &walks[1]) == FOUND_LATER ||
-        !withdraw_payments(&load, &ledger->earlier.gaps[coin]))
+        record_each(ledger->store, &walks[1]) == FOUND_LATER)
         return false;
     if (blocks->count > 0)
         qsort((void *)blocks->items, blocks->count, sizeof(struct ledger_block *), compare_blocks);
-    return true;
+    return !load.has_failed;
 }
 
 bool earlier_blocks_load(struct ledger *ledger)
@@ -159,7 +129,7 @@ void earlier_blocks_clear(struct ledger *ledger)
     for (size_t coin = 0; coin < COINS_RECORDED_MAX; coin++) {
         struct block_array *blocks = &ledger->earlier_blocks[coin];
         while (blocks->count > 0)
-            drop(blocks, 0);
+            drop_last(blocks);
         free((void *)blocks->items);
     }
 }

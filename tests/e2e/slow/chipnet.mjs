@@ -175,8 +175,7 @@ async function judgeRecords(watched) {
     const rowsOf = async (...options) => (await command('payouts', '--csv', ...options)).out
         .split('\r\n').filter((row) => /^\d/.test(row)).map((row) => row.split(',')[1]).join();
     checkEqual('the file has only the real payment', await rowsOf(), 'BCH');
-    checkEqual('the immature test payment is unconfirmed',
-               (await ask(`addresses/${TEST.address}/payments`)).unconfirmed.length, 1);
+    checkEqual('the test payment comes by name', await rowsOf('--chain', 'chipnet'), 'chipnet');
     await watched.goTo(`payments/${REAL.address}`);
     await watched.waitForText('main', '1\u00a0payment, dated');
     await watched.waitForText('main', 'EUR');

@@ -7,7 +7,6 @@
 
 #define START_S       1796108400 // 07:00 UTC on the first day of the built-in pools
 #define NOTICE_BLOCKS 61         // a payment is reported after six levels
-#define MATURITY      1000       // an immature payment is unconfirmed after a change of coin
 
 static void earn_test_coins(const struct mainnet *net, const struct inbox *hook)
 {
@@ -21,9 +20,6 @@ static void earn_test_coins(const struct mainnet *net, const struct inbox *hook)
         mainnet_mine(net);
     }
     world_until(net->world, inbox_count(hook, "payment") > 0, 10 * MINUTE);
-    for (int i = NOTICE_BLOCKS; i < MATURITY; i++)
-        mainnet_daemon_mine(net->daemon);
-    world_advance(net->world, MINUTE);
 }
 
 static void change_to_real_pool(struct shoal *node, const struct mainnet_daemon *daemon)

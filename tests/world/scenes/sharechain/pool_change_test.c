@@ -81,13 +81,6 @@ static const char *pay(const struct owner *owner, const char *name, const char *
     return share.block_id;
 }
 
-// Only mature payments stay in the files after a change of coin.
-static void mature(struct world *world, struct coin_daemon *daemon)
-{
-    coin_daemon_mine(daemon, 100);
-    world_advance(world, MINUTE);
-}
-
 static size_t count_in(const char *text, const char *part)
 {
     size_t count = 0;
@@ -178,7 +171,7 @@ WORLD_TEST(each_block_and_payment_is_notified_once)
     assert_int_equal(inbox_count(owner.hook, "\"event\":\"block\""), 2);
 }
 
-WORLD_TEST(block_that_is_orphaned_after_a_change_of_coin_pays_in_no_later_pool)
+WORLD_TEST(block_that_is_orphaned_after_the_change_pays_in_no_later_pool)
 {
     struct owner owner = begin(scene_prepare(world));
     struct coin_daemon *daemon = owner.scene.daemon;
@@ -187,17 +180,11 @@ WORLD_TEST(block_that_is_orphaned_after_a_change_of_coin_pays_in_no_later_pool)
                *third = add_pool(world, scrypt, "third");
     const char *kept = pay(&owner, "ana.rig", nullptr);
     const char *lost[] = {pay(&owner, "ana.rig", nullptr), pay(&owner, "ben", "solo")};
-    const char *ana = rig_address(owner.scene.rig);
-    const int64_t paid_s = integer_at(payments_of(&owner, ana), "payments.1.found_at");
     change(&owner, third, scrypt);
-    coin_daemon_reorganise(daemon, 2);
-    assert_int_equal(count_in(tax_file(owner.scene.node), ",devchain,"), 0);
-    const struct json_value page = payments_of(&owner, ana);
-    assert_int_equal(count_at(page, "unconfirmed"), 2);
-    assert_string_equal(text_at(page, "gaps.0.cause"), "left_pool");
-    assert_true(integer_at(page, "gaps.0.since") <= paid_s);
+    assert_contains(tax_file(owner.scene.node), lost[0]);
     change(&owner, second, daemon);
-    mature(world, daemon);
+    coin_daemon_reorganise(daemon, 2);
+    world_advance(world, MINUTE);
     for (int i = 0; i < 2; i++) {
         const char *file = tax_file(owner.scene.node);
         assert_int_equal(count_in(file, kept), 1);
@@ -355,8 +342,6 @@ WORLD_TEST(coins_of_an_earlier_pool_keep_their_unit_and_price)
     const char *earlier = pay(&owner, "ana.rig", nullptr);
     const char *earlier_aux = text_at(payments_of(&owner, aux), "payments.0.id");
     double work = work_of(&owner, ana);
-    mature(world, owner.scene.daemon);
-    mature(world, owner.scene.aux_daemon);
     coin_daemon_mine(daemon, 3); // other blocks at the same heights
 
     change(&owner, second, daemon);
@@ -395,7 +380,6 @@ WORLD_TEST(coins_of_an_earlier_pool_keep_their_unit_and_price)
     const char *path = world_text(world, "addresses/%s/payments.csv?price=5", ana);
     assert_string_equal(client_get(owner.admin, path).text, own_file);
 
-    mature(world, daemon);
     change(&owner, owner.first, owner.scene.daemon);
     assert_int_equal(count_in(tax_file(node), earlier), 1);
     assert_int_equal(count_in(tax_file(node), ",devchain,"), 1);
@@ -408,28 +392,21 @@ static void run_shell(const char *line)
     assert_int_equal(system(line), 0); // NOLINT(cert-env33-c): copies files
 }
 
-// Copies the store of an earlier pool from another data folder, and returns the path of the copy.
-static const char *give_store(struct shoal *node, const char *from, const char *id)
+// Returns the path of the store.
+static const char *give_kept_store(struct shoal *node)
 {
     struct world *world = shoal_world(node);
     const char *data = shoal_data(node);
     run_shell(world_text(world,
-                         "cd '%s' && install -m 600 chain/%s.mdb '%s/chain' && "
-                         "install -m 600 pool-%s.conf '%s'",
-                         from, id, data, id, data));
-    return world_text(world, "%s/chain/%s.mdb", data, id);
+                         "install -m 600 '" KEPT_FOLDER "/chain/" KEPT_ID ".mdb' '%s/chain' && "
+                         "install -m 600 '" KEPT_FOLDER "/pool-" KEPT_ID ".conf' '%s'",
+                         data, data));
+    return world_text(world, "%s/chain/" KEPT_ID ".mdb", data);
 }
 
-static const char *give_kept_store(struct shoal *node)
-{
-    return give_store(node, KEPT_FOLDER, KEPT_ID);
-}
-
-// The kept store's blocks were not yet mature.
 static size_t count_kept(struct shoal *node)
 {
-    return count_at(shoal_ask(node, "{\"command\":\"payments\",\"address\":\"" KEPT_ADDRESS "\"}"),
-                    "unconfirmed");
+    return count_in(tax_file(node), KEPT_ADDRESS);
 }
 
 WORLD_TEST(live_upgrade_takes_in_a_store_of_the_release_before)
@@ -498,22 +475,14 @@ static void damage_first_payment(const char *path)
 
 WORLD_TEST(damaged_store_gives_its_intact_payments_and_a_gap_while_no_daemon_has_the_rest)
 {
-    struct owner owner = begin(scene_prepare(world));
-    struct coin_daemon *scrypt = coin_daemon_new(world, "scrypt", "devchain-scrypt");
-    pay(&owner, "ana.rig", nullptr);
-    pay(&owner, "ana.rig", nullptr);
-    mature(world, owner.scene.daemon);
-    change(&owner, add_pool(world, scrypt, "second"), scrypt);
-    const struct pool pool = coin_daemon_pool(scrypt);
-    struct shoal *node = shoal_new(world, "heir", &pool);
-    shoal_configure(node, "daemon = %s", coin_daemon_url(scrypt));
-    shoal_start(node);
-    shoal_stop(node);
-    damage_first_payment(give_store(node, shoal_data(owner.scene.node), owner.first));
-    shoal_start(node);
-    assert_int_equal(shoal_logged(node, "store of an earlier pool is damaged"), 1);
-    assert_int_equal(count_in(tax_file(node), ",devchain,"), 1);
-    assert_contains(tax_file(node), "the disk has damaged records");
+    struct scene scene = scene_begin(world);
+    shoal_stop(scene.node);
+    damage_first_payment(give_kept_store(scene.node));
+    coin_daemon_prune(scene.daemon, coin_daemon_height(scene.daemon) + 1);
+    shoal_start(scene.node);
+    assert_int_equal(shoal_logged(scene.node, "store of an earlier pool is damaged"), 1);
+    assert_int_equal(count_kept(scene.node), KEPT_COUNT - 1);
+    assert_contains(tax_file(scene.node), "the disk has damaged records");
 }
 
 WORLD_TEST(store_that_knows_only_the_first_visit_to_a_pool_does_not_close_the_gap_of_a_repair)
@@ -524,7 +493,6 @@ WORLD_TEST(store_that_knows_only_the_first_visit_to_a_pool_does_not_close_the_ga
     change(&owner, add_pool(world, scrypt, "second"), scrypt);
     change(&owner, owner.first, owner.scene.daemon);
     const char *block = pay(&owner, "ana.rig", nullptr);
-    mature(world, owner.scene.daemon);
     change(&owner, add_pool(world, scrypt, "third"), scrypt);
     shoal_stop(node);
     assert_int_equal(unlink(world_text(world, "%s/chain/%s.mdb", shoal_data(node), owner.first)),
@@ -1026,7 +994,7 @@ WORLD_TEST(gap_that_a_return_has_closed_stays_closed_in_the_pool_of_another_coin
     scene_await_work(node);
     assert_contains(tax_file(node), "disk has damaged records");
     change(&owner, owner.first, owner.scene.daemon);
-    mature(world, owner.scene.daemon);
+    coin_daemon_mine(owner.scene.daemon, 1);
     world_advance(world, 10 * MINUTE);
     change(&owner, second, scrypt);
     assert_contains(tax_file(node), block);

@@ -3,7 +3,6 @@
 #include "node/books/payments/ledger_merge.h"
 #include <stdlib.h>
 #include <string.h>
-#include "node/books/payments/earlier_blocks.h"
 #include "node/books/payments/earlier_gaps.h"
 #include "node/books/payments/ledger_state.h"
 #include "tests/support/unit.h"
@@ -223,22 +222,6 @@ UNIT_TEST(blocks_of_a_coin_that_the_pool_does_not_pay_wait_for_a_later_pool, set
     merge(&test->plain, &test->used);
     assert_int_equal(find(&test->used, COIN_AUX, 1)->state, BLOCK_MATURE);
     assert_int_equal(ledger_found(test->used.ledger, COIN_AUX).count, 3);
-}
-
-UNIT_TEST(earlier_coin_loses_the_payments_of_its_immature_blocks_only, set_up, tear_down)
-{
-    static const enum block_state states[] = {BLOCK_IN_CHAIN, BLOCK_MATURE, BLOCK_IN_CHAIN};
-    struct test *test = *state;
-    enum coin number = pool_coins_number(&test->plain.pool, &test->earlier.pool.aux_chain->params);
-    for (uint8_t i = 0; i < 6; i++)
-        add(&test->earlier, COIN_AUX, i + 1, i % 2, states[i / 2]);
-    const struct ledger_block *stateless = add(&test->earlier, COIN_AUX, 7, OF_POOL, BLOCK_PENDING);
-    assert_true(payments_set(test->earlier.node.store, stateless, true));
-    merge(&test->earlier, &test->plain);
-    reopen(&test->plain);
-    for (uint8_t i = 0; i < 7; i++)
-        assert_int_equal(is_paid(&test->plain, number, i + 1), i != 4 && i != 5);
-    assert_int_equal(earlier_blocks_get(test->plain.ledger, number).count, 2);
 }
 
 static void put_at(const struct side *side, uint8_t height, size_t key_size, const char *value)
