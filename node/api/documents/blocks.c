@@ -331,8 +331,9 @@ static const struct column lost_columns[] = {
            "True if a miner of this node found it."),
     COLUMN("loss", lost_row, loss, TEXT,
            "race: another block came at about the same time; unknown: this node did not watch the "
-           "chain then; rejected: by the daemon of this node; undelivered: it had no rival, and "
-           "still did not reach the chain; stale: it was mined on an outdated block.",
+           "chain then, or its daemon seemed cut off; rejected: by the daemon of this node; "
+           "undelivered: it had no rival, and still did not reach the chain; stale: it was mined "
+           "on an outdated block.",
            .words = DOCUMENT_LOSSES),
     COLUMN("is_fault", lost_row, is_fault, BOOL, "True unless `loss` is race or unknown."),
     COLUMN("reason", lost_row, reason.text, TEXT,
