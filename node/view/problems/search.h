@@ -28,7 +28,7 @@
 #define READ_ALONE      READ("#/manual/joining?at=while-you-are-alone")
 #define READ_CLOCK                                                                                 \
     READ("#/manual/"                                                                               \
-         "messages?at=this-machines-clock-is--new-blocks-are-about--old-when-they-arrive")
+         "messages?at=this-machines-clock-is--new-blocks-are--old-when-they-arrive")
 #define CHANGE_PROXY ACTION("Change the proxy", "#/settings/proxy")
 #define OPEN_BACKUP  ACTION("Open Backup", "#/settings/backup")
 #define CHECK_POOLS  ACTION("Check the fall-back pools", "#/settings/fall-back")

@@ -27,13 +27,13 @@ static enum finding find_old_tips(struct problem_search *search)
     bool is_borrowed = block_template_is_borrowed(work->block_template);
     bool is_at_risk = are_blocks_at_risk(search->view, work->block_template) &&
                       !view_choice_is_in_reserve(search->view, COIN_OWN);
-    // After a restart, the node may not have the age of any block yet.
-    bool has_age = ages->last.time_s != 0;
-    units_duration(has_age ? tip_ages_last_s(ages, view_now(search->view)) : TIP_OLD_S, age);
+    // After a restart, the last block may have arrived while the node was off.
+    units_duration(ages->is_measured ? tip_ages_last_s(ages, view_now(search->view)) : TIP_OLD_S,
+                   age);
     write_format(&search->text,
                  "New blocks are %s %s old when they arrive. This machine's clock is ahead, or "
                  "%s gets them late.",
-                 has_age ? "about" : "over", age,
+                 ages->is_measured ? "about" : "over", age,
                  is_borrowed ? "a peer's full node" : "your full node");
     if (is_at_risk)
         write_text(&search->text, " A block that your miners find would probably be lost.");

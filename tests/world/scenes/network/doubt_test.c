@@ -357,6 +357,10 @@ WORLD_TEST(old_tips_outlast_a_restart_until_a_block_is_current)
     world_advance(world, 6 * MINUTE);
     shoal_start(club.large.node);
     AWAIT_CHOICE(club.large.node, "solo old_tips", MINUTE);
+    // The age of that block at the start is not its age on arrival, so the alert does not give it.
+    world_advance(world, MINUTE);
+    assert_contains(json_as_text(world, value_at(shoal_ask(club.large.node, "status"), "alerts")),
+                    "over 10 min");
     mine_outside(&club);
     AWAIT_CHOICE(club.large.node, "pool daemon", MINUTE);
     world_advance(world, 6 * MINUTE);
