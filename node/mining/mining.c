@@ -253,6 +253,16 @@ void mining_configure(struct mining *mining)
     feeds_configure(mining->miners.feeds, mining->core->config);
 }
 
+// A stored verdict says nothing about the age of the first blocks after a restart. And if peers
+// have newer headers, old blocks show a late daemon rather than a wrong clock.
+static bool do_tips_refute_clock(const struct mining *mining)
+{
+    const struct tip_ages *ages = &mining->tip_ages;
+    return ages->state == TIPS_OLD && ages->is_measured &&
+           ages->last.height >=
+               header_chain_best(sharechain_headers(mining->core->sharechain))->height;
+}
+
 static void follow_books(struct mining *mining, struct now now)
 {
     const struct books_tips tips = {
@@ -260,8 +270,7 @@ static void follow_books(struct mining *mining, struct now now)
         .aux = mining->merged.block_template,
         .block_s = clock_block_time(&mining->clock, mining->work.block_template)};
     struct book_clock *clock = &mining->books->clock;
-    // A stored verdict says nothing about the age of the first blocks after a restart.
-    if (mining->tip_ages.state == TIPS_OLD && mining->tip_ages.is_measured)
+    if (do_tips_refute_clock(mining))
         book_clock_see_old_blocks(clock, tip_ages_last_s(&mining->tip_ages, now), now);
     books_follow(mining->books, &tips, now);
     if (!mining->has_tidied_bans && book_clock_is_confirmed(clock))

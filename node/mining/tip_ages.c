@@ -90,4 +90,5 @@ void tip_ages_fields(struct codec *codec, struct tip_ages *ages)
     arrival_record(codec, "last", &ages->last);
     arrival_record(codec, "first_old", &ages->first_old);
     codec_u32(codec, "old_count", &ages->old_count);
+    codec_bool(codec, "is_measured", &ages->is_measured);
 }

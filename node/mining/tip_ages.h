@@ -26,7 +26,7 @@ struct tip_ages {
     struct tip_arrival last;
     struct tip_arrival first_old;
     uint32_t old_count; // consecutive old tips, starting with first_old
-    bool is_measured;   // this process has seen a series that began or confirmed TIPS_OLD
+    bool is_measured;   // since the last restart, a series has begun or confirmed TIPS_OLD
     bool is_loaded;     // the store has answered
     bool is_stored_old; // the store has TIPS_OLD
 };

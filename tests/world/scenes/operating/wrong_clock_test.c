@@ -126,20 +126,25 @@ WORLD_TEST(clock_that_is_behind_at_the_start_deletes_nothing)
     start_twice(world, -4 * YEAR);
 }
 
+static void start_ahead_for_ten_blocks(const struct site *site)
+{
+    shoal_stop(site->scene.node);
+    host_set_clock(shoal_host(site->scene.node), 3 * DAY);
+    shoal_start(site->scene.node);
+    for (int i = 0; i < 10; i++) {
+        world_advance(site->scene.world, MINUTE);
+        coin_daemon_mine(site->scene.daemon, 1);
+    }
+    world_advance(site->scene.world, MINUTE);
+}
+
 WORLD_TEST(statement_has_the_day_of_the_blocks_once_they_refute_a_clock_that_is_ahead)
 {
     struct site site = begin(world);
     struct shoal *node = site.scene.node;
     // The second start finds the stored verdict on old blocks, but has measured none.
     for (size_t start = 0; start < 2; start++) {
-        shoal_stop(node);
-        host_set_clock(shoal_host(node), 3 * DAY);
-        shoal_start(node);
-        for (int i = 0; i < 10; i++) {
-            world_advance(world, MINUTE);
-            coin_daemon_mine(site.scene.daemon, 1);
-        }
-        world_advance(world, MINUTE);
+        start_ahead_for_ten_blocks(&site);
         const char *name = world_text(world, "ana.new%zu", start);
         rig_submit(rig_start_with(node, name, RIG_V1, nullptr), SHARE_PLAIN);
     }
@@ -147,6 +152,59 @@ WORLD_TEST(statement_has_the_day_of_the_blocks_once_they_refute_a_clock_that_is_
     assert_int_equal(workers_in_statement(&site, "since=2027-01-01&until=2027-01-01"), 4);
     assert_int_equal(workers_in_statement(&site, "since=2027-01-02"), 0);
     assert_int_equal(inbox_count(site.hook, "summary"), 0);
+}
+
+WORLD_TEST(day_of_the_blocks_outlasts_a_live_upgrade_and_the_correction_of_the_clock)
+{
+    struct site site = begin(world);
+    struct shoal *node = site.scene.node;
+    start_ahead_for_ten_blocks(&site);
+    assert_true(shoal_upgrade(node));
+    world_advance(world, MINUTE);
+    rig_submit(rig_start_with(node, "ana.upgraded", RIG_V1, nullptr), SHARE_PLAIN);
+    host_set_clock(shoal_host(node), 0);
+    coin_daemon_mine(site.scene.daemon, 1);
+    world_advance(world, MINUTE);
+    rig_submit(rig_start_with(node, "ana.corrected", RIG_V1, nullptr), SHARE_PLAIN);
+    world_advance(world, 2 * MINUTE);
+    site.client = client_with_role(node, "viewer");
+    assert_int_equal(workers_in_statement(&site, "since=2027-01-01&until=2027-01-01"), 4);
+    assert_int_equal(shares_of_the_week(&site), 4);
+    assert_int_equal(inbox_count(site.hook, "summary"), 0);
+}
+
+static void mine_each_ten_minutes(const struct scene *scene, int count)
+{
+    for (int i = 0; i < count; i++) {
+        coin_daemon_mine(scene->daemon, 1);
+        world_advance(scene->world, 10 * MINUTE);
+    }
+}
+
+WORLD_TEST(late_daemon_sets_no_books_back_while_a_peer_has_newer_headers)
+{
+    const struct scene scene = scene_begin(world);
+    struct site site = {.scene = scene};
+    site.scene.daemon = coin_daemon_new(world, "late", "devchain");
+    coin_daemon_connect(site.scene.daemon, scene.daemon);
+    struct shoal *member = scene_add_node(&site.scene, "member");
+    shoal_seed(member, scene.node);
+    shoal_start(member);
+    scene_await_work(member);
+    shoal_stop(member);
+    shoal_stop(scene.node);
+    coin_daemon_set_delay(site.scene.daemon, 3 * HOUR);
+    world_advance(world, 21 * HOUR);
+    mine_each_ten_minutes(&scene, 19);
+    shoal_start(scene.node);
+    shoal_start(member);
+    mine_each_ten_minutes(&scene, 12);
+    site.scene.rig = rig_start_with(member, "ben.rig", RIG_V1, nullptr);
+    rig_submit(site.scene.rig, SHARE_PLAIN);
+    coin_daemon_set_delay(site.scene.daemon, 0);
+    mine_each_ten_minutes(&scene, 1);
+    site.client = client_with_role(member, "viewer");
+    assert_int_equal(workers_in_statement(&site, "since=2027-01-02&until=2027-01-02"), 1);
 }
 
 static void stay_off(struct site *site, int64_t ms)
