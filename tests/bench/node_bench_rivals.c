@@ -55,8 +55,7 @@ static void begin_turn(struct scene *scene)
 static void end_turn(struct scene *scene)
 {
     settle(scene);
-    if (scene->server != SERVER_SHOAL)
-        kill(scene->node_pid, SIGSTOP);
+    kill(scene->node_pid, SIGSTOP);
 }
 
 static bool await_full_jobs(struct load *load)

@@ -3,7 +3,7 @@
 //
 // Each measure starts new servers. Each server has its own full node on regtest, with the same 4000
 // transactions. All servers run on the first processor, the load on the last, and the full nodes on
-// any. A rival is suspended between its turns, because it also uses the processor while it is idle.
+// any. A server is suspended between its turns, because it also uses the processor while idle.
 // shoal's jobs have 48 payouts and differ for each miner. A rival's jobs pay one address.
 //
 // - "block": the full node mines an empty block. Times begin at its log line for that block, or at
