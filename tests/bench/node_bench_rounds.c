@@ -238,7 +238,8 @@ void rounds_run(struct rounds *rounds, const struct measure *measure)
     size_t count = rounds->bench->rounds;
     if (measure->rounds_max > 0 && measure->rounds_max < count)
         count = measure->rounds_max;
-    for (size_t i = 0; i < rounds->count; i++)
+    // shoal comes last, because it disconnects its miners if it has been suspended for a minute.
+    for (size_t i = rounds->count; i-- > 0;)
         carry_out(rounds->sockets[i], (struct order){measure, false});
     for (size_t round = 0; round < count; round++) {
         process_wait_ms(BENCH_SIZE(measure->rest_ms, 0));
