@@ -209,9 +209,9 @@ static void time_block(struct scene *scene, struct sample *samples)
         process_fail("%s got no template after the block", server_name(scene->server));
     if (is_finished)
         check_job(scene);
-    samples[0] = (struct sample){(told_ns - block_ns) / 1e6, .served = load->told_count};
-    samples[1] = (struct sample){(full_ns - block_ns) / 1e6, .served = load->full_count};
-    samples[2] = (struct sample){(full_ns - template_ns) / 1e6, .served = load->full_count};
+    samples[0] = (struct sample){.node = (told_ns - block_ns) / 1e6};
+    samples[1] = (struct sample){.node = (full_ns - block_ns) / 1e6};
+    samples[2] = (struct sample){.node = (full_ns - template_ns) / 1e6};
     end_turn(scene);
 }
 
@@ -228,7 +228,6 @@ static void time_return(struct scene *scene, struct sample *samples)
     begin_turn(scene);
     scene->node.users_named = 1;
     samples->node = 1e3 * load_try_return(&scene->node, 1 + FARM, LIMIT_MS);
-    samples->served = scene->node.told_count;
     load_close(&scene->node, 1);
     end_turn(scene);
 }

@@ -1,5 +1,7 @@
 // The measures of node_bench beside ckpool and the DATUM gateway. They replace the usual ones if
 // SHOAL_CKPOOL or SHOAL_DATUM names a program; SHOAL_BITCOIND must then name Bitcoin Core.
+// The rivals are ckolivas/ckpool and OCEAN-xyz/datum_gateway on GitHub, with the optimisations that
+// their builds choose for a release. ckpool and Bitcoin Core need ZMQ. A run takes ten minutes.
 //
 // Each measure starts new servers. Each server has its own full node on regtest, with the same 4000
 // transactions. All servers run on the first processor, the load on the last, and the full nodes on

@@ -181,15 +181,12 @@ struct column {
     size_t count; // 0: the server takes no part
     double values[ROUNDS_MAX];
     size_t unfinished;
-    size_t served_most; // in an unfinished round
 };
 
 static void add_to_column(struct column *column, const struct sample *sample)
 {
     column->values[column->count++] = sample->node;
     column->unfinished += isinf(sample->node) != 0;
-    if (isinf(sample->node) && sample->served > column->served_most)
-        column->served_most = sample->served;
 }
 
 // Prints the cell and returns the median, in which an unfinished round counts as the slowest.
@@ -199,8 +196,7 @@ static double print_column(struct column column, const char *unit)
     if (isfinite(median))
         printf("%.*f %s%s", median < 100 ? 1 : 0, median, unit, column.unfinished > 0 ? "; " : "");
     if (column.unfinished > 0)
-        printf("%zu of %zu rounds unfinished, with up to %zu miners served", column.unfinished,
-               column.count, column.served_most);
+        printf("%zu of %zu rounds unfinished", column.unfinished, column.count);
     printf(" | ");
     return median;
 }

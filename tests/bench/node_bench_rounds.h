@@ -20,9 +20,8 @@
 
 // One figure in one round.
 struct sample {
-    double node;   // infinity: the server did not finish the round
-    double echo;   // 0: none
-    size_t served; // miners that had their job when an unfinished round ended
+    double node; // infinity: the server did not finish the round
+    double echo; // 0: none
 };
 
 // The goal is `factor` times the value of the echo server or the best rival, plus `allowance`.
