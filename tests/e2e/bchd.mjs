@@ -4,6 +4,7 @@
 import { BchdScene } from './lib/bchd_scene.mjs';
 import { reversed } from './lib/bytes.mjs';
 import { WAIT_S, check, checkReached, script, skip, waitFor } from './lib/checks.mjs';
+import { SLOW_CHANNEL } from './lib/rig.mjs';
 import { V2Miner } from './lib/stratum_v2.mjs';
 
 async function mineBesideParked(scene) {
@@ -33,7 +34,8 @@ async function followMempool(scene) {
 async function mineByV2(scene) {
     for (const kind of ['standard', 'extended']) {
         const prev = reversed(await scene.tip());
-        const miner = new V2Miner(scene.owner.port, { user: scene.payees[0].address, kind });
+        const miner = new V2Miner(scene.owner.port,
+                                  { user: scene.payees[0].address, kind, ...SLOW_CHANNEL });
         await miner.connect();
         await waitFor('a job on the tip', WAIT_S, () => miner.job?.prev === prev);
         const id = reversed((await miner.find()).id);

@@ -16,6 +16,8 @@ const EASIEST = 'd=0.000000001';
 // that rests for 30 s gets a solo job as a test (stratum/devices/screening.h); at this one, after
 // 75 minutes.
 export const FOR_RESTING_RIGS = { 'stratum-shares-per-minute': 0.1 };
+// Options for a V2Miner at such a node. Its first share takes 600 s at the hashrate that it states.
+export const SLOW_CHANNEL = { nominalHashrate: 1 };
 
 /** @param {object} keys of `shoal pool new`, with `easiest-bits` */
 export function steadyPool(name, daemon, keys) {
