@@ -103,6 +103,13 @@ function changing(change) {
     };
 }
 
+/** A page without the checks of WatchedPage, which waits as long as everything else. */
+export async function plainPage(browser) {
+    const page = await browser.newPage();
+    page.setDefaultTimeout(WAIT_S * 1000);
+    return page;
+}
+
 export class WatchedPage {
     // options: of the browser's context, and route: [pattern, handler]
     static async open(browser, url, options = {}) {

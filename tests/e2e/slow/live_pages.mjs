@@ -2,7 +2,7 @@
 // the focus and a selected address outlast a minute of updates on every page.
 /* global document, location, getSelection, addEventListener, MutationObserver */
 import { execFileSync } from 'node:child_process';
-import { everyPage, withBrowser } from '../lib/browser.mjs';
+import { everyPage, plainPage, withBrowser } from '../lib/browser.mjs';
 import { WAIT_S, check, checkEqual, part, script, skip, sleep, waitFor }
     from '../lib/checks.mjs';
 import { Scene } from '../lib/devchain_scene.mjs';
@@ -19,7 +19,7 @@ const UPDATES_MIN = 10; // of a page in a minute
 
 // A page: { run(function, ...values), press(x, y) }.
 async function openInChromium(browser, url) {
-    const page = await browser.newPage();
+    const page = await plainPage(browser);
     await page.goto(url);
     return { run: (run, ...values) => page.evaluate(`(${run})(...${JSON.stringify(values)})`),
              press: (x, y) => page.mouse.click(x, y, { delay: PRESS_MS }) };

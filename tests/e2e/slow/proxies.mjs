@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
-import { WatchedPage, withBrowser } from '../lib/browser.mjs';
+import { WatchedPage, plainPage, withBrowser } from '../lib/browser.mjs';
 import { makeCertificate } from '../lib/certificate.mjs';
 import { WAIT_S, check, checkEqual, part, script, skip, waitFor, within } from '../lib/checks.mjs';
 import { Scene } from '../lib/devchain_scene.mjs';
@@ -108,7 +108,7 @@ async function judgeProxy(browser, { what, url }) {
 
 // Another program on the same host, whose origin differs from the dashboard's in the port only.
 async function judgeForeignPage(browser, node) {
-    const page = await browser.newPage();
+    const page = await plainPage(browser);
     await page.goto(FOREIGN.url);
     const signIns = async () =>
         (await shoal('audit', '--data', node.data)).out.split('session/').length;
@@ -137,7 +137,7 @@ async function judgeTunnel(browser) {
         const far = connect(NODE_PORT, '127.0.0.1').on('error', () => near.destroy());
         near.on('error', () => far.destroy()).pipe(far).pipe(near);
     }).listen(TUNNEL_PORT, '127.0.0.1');
-    const page = await browser.newPage();
+    const page = await plainPage(browser);
     for (const [host, status] of [['127.0.0.1', 200], ['nas.local', 403]]) {
         const answer = await page.goto(`http://${host}:${TUNNEL_PORT}/api/v1/status`);
         checkEqual(`${host} through a tunnel`, answer.status(), status);
