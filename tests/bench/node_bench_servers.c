@@ -133,10 +133,8 @@ static void find_version(enum server server, const char *marker)
 
 void servers_print_versions(const char *folder)
 {
-    char shoal[PROCESS_PATH_SIZE], data[PROCESS_PATH_SIZE], text[4096] = "";
-    process_path("shoal", shoal);
-    process_output((const char *[]){shoal, "--version", nullptr}, text, sizeof text);
-    print_version("Programs: ", "shoal", text);
+    char data[PROCESS_PATH_SIZE], text[4096] = "";
+    printf("Programs: shoal"); // a table names its commit, and pages must not name its version
     if (rival_program(SERVER_CKPOOL) != nullptr)
         find_version(SERVER_CKPOOL, "ckpool/");
     if (rival_program(SERVER_DATUM) != nullptr)
