@@ -284,7 +284,6 @@ static void begin(struct swarm *swarm)
         .needs_peers = needs_peers(swarm),
         .window_levels = swarm->core->pool->version >= 3 ? swarm->core->pool->window_blocks : 0,
         .switch_level = swarm_rules_switch(swarm),
-        .warned_level = swarm_rules_resume(swarm),
         .switch_ahead_max = SWITCH_AHEAD_S / swarm->core->pool->chain->spacing,
         .inbound_max = config->peer_inbound,
         .outbound_max = config->peer_outbound,
@@ -308,6 +307,7 @@ static void begin(struct swarm *swarm)
         network.saved = swarm->saved.data;
         network.saved_size = swarm->saved.size;
     }
+    network.warned_level = swarm_rules_resume(swarm);
     swarm_fill_io(swarm, &network.events);
     swarm->network = network_new(swarm->core->env, &network, now);
     buffer_clear(&swarm->saved);
