@@ -24,6 +24,14 @@ void peer_borrower_end_bulk(struct peer_borrower *borrower, const struct loan *l
     buffer_clear(&borrower->bulk.held);
 }
 
+// Other peers may have brought the rest. From the old place, the next fetch would have to pass all
+// these headers, a few each second, while the miners work on the previous block.
+void peer_borrower_end_fetch(struct peer_borrower *borrower, struct loan *loan)
+{
+    loan->fetch.last = (struct hash256){};
+    peer_borrower_end_bulk(borrower, loan);
+}
+
 static bool must_wait(const struct peer_borrower *borrower, const struct loan *loan)
 {
     const struct bulk_headers *bulk = &borrower->bulk;

@@ -171,6 +171,8 @@ void peer_borrower_receive_polled(const struct peer_borrower *borrower, uint32_t
 void peer_borrower_add_held_headers(struct peer_borrower *borrower, struct now now);
 // The loan needs no more headers, or ends.
 void peer_borrower_end_bulk(struct peer_borrower *borrower, const struct loan *loan);
+// Call when the loan lacks no header.
+void peer_borrower_end_fetch(struct peer_borrower *borrower, struct loan *loan);
 
 // peer_borrower_aux_ids.c.
 void peer_borrower_send_question(struct peer_borrower *borrower);

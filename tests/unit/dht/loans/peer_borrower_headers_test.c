@@ -60,6 +60,24 @@ UNIT_TEST(long_branch_beside_the_best_one_is_fetched_to_its_end)
     loans_close(&loans);
 }
 
+UNIT_TEST(new_block_is_not_delayed_after_a_sync_has_overtaken_the_loan)
+{
+    const uint32_t tip = TOY_HEADERS_MAX - 2;
+    struct loans loans = loans_open(1, 0);
+    struct toy_party *lender = toy_party(loans.toynet, 0);
+    loans_move(lender, tip);
+    network_borrow(loans.borrower->node->network, COIN_OWN, true);
+    for (unsigned i = 0; i < 1000 && sent_by(loans.borrower, PEER_GET_HEADERS) == 0; i++)
+        net_run(loans.toynet, 1);
+    loans.borrower->height = tip;
+    net_run(loans.toynet, SOON_MS);
+    assert_int_equal(loans.own->newest.height, tip);
+    loans_move(lender, tip + 1);
+    net_run(loans.toynet, TRIP_MS);
+    assert_int_equal(loans.own->newest.height, tip + 1);
+    loans_close(&loans);
+}
+
 UNIT_TEST(lender_may_leave_while_its_headers_are_hashed)
 {
     struct loans loans = loans_open(2, 0);
