@@ -1,5 +1,6 @@
 // Models of real firmware mine for hours at real difficulties, with the node's default settings.
 #include <math.h>
+#include <string.h>
 #include "sharechain/pool/built_in.h"
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/inbox.h"
@@ -278,11 +279,15 @@ WORLD_TEST_V1(unknown_asic_can_use_each_job_of_a_split, OWN_PROTOCOL)
 {
     world_scale_difficulty(world);
     struct pool_error error;
+    // A daemon whose tip is the old built-in anchor would count as stalled.
+    const uint32_t height = 2016;
     struct scene scene = {.world = world,
-                          .daemon = coin_daemon_new_main(world, "daemon", MAIN_BITCOIN, 0)};
+                          .daemon = coin_daemon_new_main(world, "daemon", MAIN_BITCOIN, height)};
     assert_true(pool_built_in_find("bitcoin", &scene.pool));
+    memcpy(scene.pool.anchor_header, chain_tip(coin_daemon_chain(scene.daemon))->block.bytes,
+           HEADER_SIZE);
+    scene.pool.anchor_height = height;
     assert_true(pool_set(&scene.pool, "name", "club", &error) && pool_finish(&scene.pool, &error));
-    coin_daemon_mine(scene.daemon, 1); // with only the old anchor, the daemon has stalled
     struct hall hall = with_node(scene);
     shoal_give_identity(hall.scene.node);
     hall.other = foreign_pool_new(world, "other");
