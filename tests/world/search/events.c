@@ -414,6 +414,8 @@ static void set_clock(struct stage *stage, struct site *site, const struct plan_
     site->clock_ahead_ms = lasts(stage, event) ? offsets_ms[event->way] : 0;
     if (site->clock_ahead_ms < 0)
         site->clock_ahead_min_ms = site->clock_ahead_ms;
+    if (site->clock_ahead_ms > 0)
+        site->clock_ahead_max_ms = site->clock_ahead_ms;
     host_set_clock(shoal_host(site->node), site->clock_ahead_ms);
     if (event->way == CLOCK_FAR_AHEAD_WITH_DAEMON)
         coin_daemon_set_clock(site->daemons[COIN_OWN], site->clock_ahead_ms);

@@ -47,6 +47,15 @@ static void check_reason(struct judge *judge, const struct site *site, const cha
                    "node %s makes no jobs for the pool", site->name);
 }
 
+// protocol.md, "The same chain": after an idle window, all chains have equal work.
+static bool has_idled_for_a_window(const struct judge *judge, const struct site *site)
+{
+    const struct stage *stage = judge->stage;
+    int64_t link_height = INT64_MAX;
+    (void)json_to_i64(value_at(judge->statuses[site->number], "tip.block_height"), &link_height);
+    return coin_daemon_height(stage->networks[COIN_OWN]) - link_height >= stage->pool.window_blocks;
+}
+
 // A node that has long had a higher link than any other one is certainly apart. A live upgrade
 // begins its two minutes anew.
 static void follow_lead(const struct judge *judge, const struct site *site, bool is_exempt,
@@ -85,7 +94,7 @@ static void follow_peers(const struct judge *judge, const struct site *site,
         *synced_ms <= site->renewed_ms || *synced_ms <= site->forgot_ms || site->damaged_ms > 0;
     bool is_exempt = stage->plan->pool != PLAN_PUBLIC &&
                      (stage->plan->sites[site->number].is_one_of_several || may_be_first);
-    follow_lead(judge, site, is_exempt, memory);
+    follow_lead(judge, site, is_exempt || has_idled_for_a_window(judge, site), memory);
     bool had_peer = spell_is_recent(&own->doubt.may_be_connected, STAGE_STEP_MS);
     spell_set(&memory->is_alone[site->number], !had_peer && !is_exempt && !site->is_elsewhere,
               stage_now(stage));
