@@ -123,7 +123,9 @@ static void check_payment(struct judge *judge, const struct find *find, enum coi
 static bool had_no_rival(const struct stage *stage, const struct find *find, enum coin coin)
 {
     struct header header = header_decode(find->share.task.work.header);
-    if (!find->is_on_tip[coin])
+    const struct block_entry *own = stage_find_block(stage->networks[coin], find, coin);
+    // The header of a job can be dated ahead, so it does not show when the find has arrived.
+    if (!find->is_on_tip[coin] || (own != nullptr && own->was_connected))
         return false;
     const struct chain *chain = coin_daemon_chain(stage->networks[coin]);
     int64_t height =
