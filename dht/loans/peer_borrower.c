@@ -221,7 +221,7 @@ void peer_borrower_judge(struct peer_borrower *borrower, enum coin coin, struct 
 {
     const struct loan_borrower_events *node = &borrower->config.node;
     if (loan->size == 0) {
-        peer_borrower_end_fetch(borrower, loan);
+        peer_borrower_end_bulk(borrower, loan);
         return;
     }
     loan->check = node->check(node->context, coin, &(struct bytes_view){loan->bytes, loan->size});
@@ -235,7 +235,7 @@ void peer_borrower_judge(struct peer_borrower *borrower, enum coin coin, struct 
     if (coin == COIN_OWN && loan->check.verdict == LOAN_LACKS_HEADER)
         peer_borrower_request_headers(borrower, loan, now);
     else
-        peer_borrower_end_fetch(borrower, loan);
+        peer_borrower_end_bulk(borrower, loan);
 }
 
 // Whether the loan ends now, even without a successor.

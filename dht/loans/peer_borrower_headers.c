@@ -24,14 +24,6 @@ void peer_borrower_end_bulk(struct peer_borrower *borrower, const struct loan *l
     buffer_clear(&borrower->bulk.held);
 }
 
-// Other peers may have brought the rest. From the old place, the next fetch would have to pass all
-// these headers, a few each second, while the miners work on the previous block.
-void peer_borrower_end_fetch(struct peer_borrower *borrower, struct loan *loan)
-{
-    loan->fetch.last = (struct hash256){};
-    peer_borrower_end_bulk(borrower, loan);
-}
-
 static bool must_wait(const struct peer_borrower *borrower, const struct loan *loan)
 {
     const struct bulk_headers *bulk = &borrower->bulk;
@@ -43,11 +35,16 @@ static bool must_wait(const struct peer_borrower *borrower, const struct loan *l
 
 // wanted: zeros for the peer's best chain.
 static void send_request(const struct peer_borrower *borrower, uint32_t peer,
-                         const struct header_fetch *fetch, const struct hash256 *wanted)
+                         struct header_fetch *fetch, const struct hash256 *wanted)
 {
     const struct network_chain *chain = borrower->config.chain;
     struct hash256 ids[CHAIN_LOCATOR_MAX];
     size_t count = chain->header_locator(chain->context, ids);
+    // If the best header has changed, other peers may have brought thousands of headers after
+    // `last`. Passing them again would take a second for each HEADERS_FEW.
+    if (!hash_equal(&ids[0], &fetch->best))
+        fetch->last = (struct hash256){};
+    fetch->best = ids[0];
     if (!hash_is_zero(&fetch->last)) // it may be on a branch that the locator leaves out
         ids[0] = fetch->last;
     const struct peer_message request = {.type = PEER_GET_HEADERS,
@@ -94,7 +91,8 @@ static void use_answer(struct peer_borrower *borrower, struct loan *loan,
     struct hash256 last = {};
     bool is_full = headers->size == fetch->requested * CHAIN_HEADER_SIZE;
     bool is_new = add(borrower, loan->peer.number, headers, &last, now);
-    *fetch = (struct header_fetch){.again_at = mono_after(now.mono, is_new ? 0 : USELESS_MS)};
+    *fetch = (struct header_fetch){.again_at = mono_after(now.mono, is_new ? 0 : USELESS_MS),
+                                   .best = fetch->best};
     borrower->has_news = true;
     // Far below the tip the locator is sparse, so a full answer can end before a deep fork begins.
     if (is_full)

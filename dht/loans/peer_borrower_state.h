@@ -17,6 +17,7 @@ struct header_fetch {
     size_t requested;          // headers in the open request; 0: there is none
     struct mono_time again_at; // time of the next request
     struct hash256 last;       // last header of the previous answer if it was full; else zeros
+    struct hash256 best;       // the own best header at the last request
 };
 
 struct loan {
@@ -171,8 +172,6 @@ void peer_borrower_receive_polled(const struct peer_borrower *borrower, uint32_t
 void peer_borrower_add_held_headers(struct peer_borrower *borrower, struct now now);
 // The loan needs no more headers, or ends.
 void peer_borrower_end_bulk(struct peer_borrower *borrower, const struct loan *loan);
-// Call when the loan lacks no header.
-void peer_borrower_end_fetch(struct peer_borrower *borrower, struct loan *loan);
 
 // peer_borrower_aux_ids.c.
 void peer_borrower_send_question(struct peer_borrower *borrower);

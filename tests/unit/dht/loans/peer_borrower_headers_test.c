@@ -60,21 +60,37 @@ UNIT_TEST(long_branch_beside_the_best_one_is_fetched_to_its_end)
     loans_close(&loans);
 }
 
+// A sync brings the headers up to `height` while the loan's first request is under way.
+static void borrow_during_sync(struct loans *loans, uint32_t height)
+{
+    network_borrow(loans->borrower->node->network, COIN_OWN, true);
+    for (unsigned i = 0; i < 1000 && sent_by(loans->borrower, PEER_GET_HEADERS) == 0; i++)
+        net_run(loans->toynet, 1);
+    loans->borrower->height = height;
+    net_run(loans->toynet, SOON_MS);
+}
+
 UNIT_TEST(new_block_is_not_delayed_after_a_sync_has_overtaken_the_loan)
 {
     const uint32_t tip = TOY_HEADERS_MAX - 2;
     struct loans loans = loans_open(1, 0);
-    struct toy_party *lender = toy_party(loans.toynet, 0);
-    loans_move(lender, tip);
-    network_borrow(loans.borrower->node->network, COIN_OWN, true);
-    for (unsigned i = 0; i < 1000 && sent_by(loans.borrower, PEER_GET_HEADERS) == 0; i++)
-        net_run(loans.toynet, 1);
-    loans.borrower->height = tip;
-    net_run(loans.toynet, SOON_MS);
+    loans_move(toy_party(loans.toynet, 0), tip);
+    borrow_during_sync(&loans, tip);
     assert_int_equal(loans.own->newest.height, tip);
-    loans_move(lender, tip + 1);
+    loans_move(loans_present(&loans), tip + 1);
     net_run(loans.toynet, TRIP_MS);
     assert_int_equal(loans.own->newest.height, tip + 1);
+    loans_close(&loans);
+}
+
+UNIT_TEST(loan_fetches_only_the_header_that_a_sync_has_left_out)
+{
+    const uint32_t tip = TOY_HEADERS_MAX - 1;
+    struct loans loans = loans_open(1, 0);
+    loans_move(toy_party(loans.toynet, 0), tip);
+    borrow_during_sync(&loans, tip - 1);
+    assert_int_equal(loans.own->newest.height, tip);
+    assert_int_equal(sent_by(loans.borrower, PEER_GET_HEADERS), 2);
     loans_close(&loans);
 }
 
