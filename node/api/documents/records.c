@@ -133,8 +133,8 @@ bool document_write_vouched(const struct document_sources *sources, enum coin co
         return false;
     snprintf(note->text, sizeof(note->text),
              "Payments of %s rest on the pool's shares and on %s, as far as no full node of this "
-             "node has checked them. Blocks of that time are missing if their share never arrived, "
-             "such as solo blocks of other nodes.",
+             "node has checked them. Solo blocks found at other nodes are missing for that time. "
+             "So is any block whose share never arrived.",
              document_coin_label(sources, coin),
              document_coins_is_aux(sources, coin) ? "the word of a trusted lender"
                                                   : "the coin's block headers");
