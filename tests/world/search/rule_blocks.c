@@ -124,7 +124,7 @@ static bool had_no_rival(const struct stage *stage, const struct find *find, enu
 {
     struct header header = header_decode(find->share.task.work.header);
     const struct block_entry *own = stage_find_block(stage->networks[coin], find, coin);
-    // The header of a job can be dated ahead, so it does not show when the find has arrived.
+    // A block that was in the chain and was replaced has lost a race.
     if (!find->is_on_tip[coin] || (own != nullptr && own->was_connected))
         return false;
     const struct chain *chain = coin_daemon_chain(stage->networks[coin]);

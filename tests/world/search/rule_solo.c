@@ -51,9 +51,12 @@ static void check_reason(struct judge *judge, const struct site *site, const cha
 static bool has_idled_for_a_window(const struct judge *judge, const struct site *site)
 {
     const struct stage *stage = judge->stage;
-    int64_t link_height = INT64_MAX;
-    (void)json_to_i64(value_at(judge->statuses[site->number], "tip.block_height"), &link_height);
-    return coin_daemon_height(stage->networks[COIN_OWN]) - link_height >= stage->pool.window_blocks;
+    const struct coin_daemon *network = stage->networks[COIN_OWN];
+    const struct pace pace = stage_pace(network);
+    int64_t link_height;
+    return json_to_i64(value_at(judge->statuses[site->number], "tip.block_height"), &link_height) &&
+           levels_above(pace_level(pace, coin_daemon_height(network)),
+                        pace_level(pace, link_height)) >= stage->pool.window_blocks;
 }
 
 // A node that has long had a higher link than any other one is certainly apart. A live upgrade
