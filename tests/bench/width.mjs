@@ -93,8 +93,10 @@ async function readRequests({ node, port }) {
 async function measure(size) {
     const grown = await growPool(BASELINE ? dirname(BASELINE) : BIN, size);
     const nodes = [];
+    // With a fee, estimates cost more. A baseline may lack that feature, so then neither has one.
     for (const program of [join(BIN, 'shoal'), BASELINE].filter(Boolean))
-        nodes.push(await WideNode.start(`${size.addresses}-${nodes.length}`, program, grown, size));
+        nodes.push(await WideNode.start(`${size.addresses}-${nodes.length}`, program, grown, size,
+                                        !BASELINE));
     await Promise.all(nodes.map((wide) => wide.untilIdle()));
     say(`${size.addresses} addresses are ready`);
     const requests = await readRequests(nodes[0]);

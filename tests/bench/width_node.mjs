@@ -1,7 +1,7 @@
 // The node that width.mjs measures: its pool, payments and workers, and what a request costs it.
 import { cpSync, createReadStream, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { addressOf } from '../e2e/lib/addresses.mjs';
@@ -48,7 +48,7 @@ export class WideNode {
     /** What requests refer to. */
     values = { address: LARGEST.address, team: TEAM, lastYear: LAST_YEAR };
 
-    static async start(name, program, { place, coinFlags }, size) {
+    static async start(name, program, { place, coinFlags }, size, hasFee) {
         const wide = new WideNode();
         wide.folder = folder(name);
         cpSync(place, wide.folder, { recursive: true });
@@ -66,8 +66,7 @@ export class WideNode {
             'peer-listen': `127.0.0.1:${await freePort()}`, 'log-level': 'warn',
             'stratum-connections': 2 * size.workers, 'stratum-difficulty': 1e-9,
             'stratum-difficulty-min': 1e-9, ...FOR_RESTING_RIGS,
-            // With a fee, estimates cost more. Earlier releases refuse these keys.
-            ...(dirname(program) === BIN && {
+            ...(hasFee && {
                 'stratum-listen-customers': `127.0.0.1:${await freePort()}`, 'stratum-fee': 2,
                 'stratum-fee-address': LARGEST.address }) });
         wide.node.env = { LD_PRELOAD: join(BIN, '../tests/liblife_probe.so'),
