@@ -1,4 +1,5 @@
 // A node mines for the pool only while a peer shares its chain.
+#include <string.h>
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/command.h"
 #include "tests/world/scenes/network/cluster.h"
@@ -127,6 +128,17 @@ WORLD_TEST(member_that_is_apart_prefers_its_fall_back_pool)
     narrow_line(&club);
     world_until(world, rig_works_on(club.rigs[0], foreign_pool_tip(other)), 3 * MINUTE);
     assert_true(has_choice(club.nodes[0], "solo", "apart"));
+}
+
+WORLD_TEST(member_that_is_apart_and_loses_its_peer_learns_how_to_go_on_alone)
+{
+    struct club club = begin(world, NO_SECRET, "");
+    narrow_line(&club);
+    world_until(world, has_choice(club.nodes[0], "solo", "apart"), 3 * MINUTE);
+    assert_null(strstr(shoal_try(club.nodes[0], "status").out, "first-node"));
+    shoal_stop(club.nodes[1]);
+    world_advance(world, MINUTE);
+    assert_non_null(strstr(shoal_try(club.nodes[0], "status").out, "first-node"));
 }
 
 WORLD_TEST(site_needs_no_peer_on_its_chain)
