@@ -77,7 +77,7 @@ const char *document_coin_label(const struct document_sources *sources, enum coi
 static const struct column gap_columns[] = {
     COLUMN("chain", document_gap, chain, TEXT, "Chain whose payments may be missing."),
     COLUMN("is_aux", document_gap, is_aux, BOOL, "Whether that is the auxiliary chain."),
-    COLUMN("since", document_gap, since_s, TIME, nullptr),
+    COLUMN("since", document_gap, since_s, TIME, "A missing payment may be dated an hour earlier."),
     COLUMN("until", document_gap, until_s, TIME, nullptr),
     COLUMN("cause", document_gap, cause, TEXT, nullptr, .words = GAP_CAUSE_WORDS),
     COLUMN("text", document_gap, text, TEXT, "The same for people, in the requested time zone."),
@@ -86,17 +86,21 @@ const struct schema document_gap_schema =
     SCHEMA(document_gap, gap_columns, .name = "Gap",
            .doc = "A time in which the records of payments may be incomplete.");
 
+// Blocks and clocks can have wrong times, so a missing payment may be dated before its gap.
+static constexpr int64_t GAP_LEAD_S = 3600;
+
 static void write_gap_text(const struct gap *gap, const char *coin, const struct zone *zone,
-                           char out[DOCUMENT_NOTE_SIZE])
+                           char out[PAYMENT_CSV_NOTE_SIZE])
 {
     char since[CALENDAR_TEXT_SIZE], until[CALENDAR_TEXT_SIZE];
     calendar_write_time(gap->since_s, zone_offset(zone, gap->since_s), since);
     calendar_write_time(gap->until_s, zone_offset(zone, gap->until_s), until);
     // A gap without a beginning may be that of an unknown pool, whose coins are unknown too.
-    snprintf(out, DOCUMENT_NOTE_SIZE,
-             "Gap in the records: payments of %s%s from %s to %s may be missing because %s.", coin,
-             gap->since_s == 0 ? " or any earlier coin" : "", since, until,
-             gap_cause_text(gap->cause));
+    snprintf(out, PAYMENT_CSV_NOTE_SIZE,
+             "Gap in the records: payments of %s%s from %s to %s may be missing because %s.%s",
+             coin, gap->since_s == 0 ? " or any earlier coin" : "", since, until,
+             gap_cause_text(gap->cause),
+             gap->since_s == 0 ? "" : " Check the hour before as well.");
 }
 
 void document_each_gap(const struct document_sources *sources, enum coin coin,
@@ -112,7 +116,7 @@ void document_each_gap(const struct document_sources *sources, enum coin coin,
     for (size_t i = 0; i < gaps.count; i++) {
         const struct gap *gap = &gaps.items[i];
         if (zone_day(&period->zone, gap->until_s) < period->first_day ||
-            zone_day(&period->zone, gap->since_s) >= period->end_day)
+            zone_day(&period->zone, gap->since_s - GAP_LEAD_S) >= period->end_day)
             continue;
         struct document_gap row = {.chain = document_chain_params(sources, coin)->name,
                                    .cause = gap_cause_word(gap->cause),

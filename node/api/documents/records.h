@@ -68,18 +68,17 @@ struct document_miner_filter {
 // Accepts the addresses of this node's miners in either coin.
 payment_walk_filter document_filter_miners;
 
-#define DOCUMENT_NOTE_SIZE 300
-
 struct document_gap {
     const char *chain, *cause;
     bool is_aux;
     int64_t since_s, until_s;
-    char text[DOCUMENT_NOTE_SIZE];
+    char text[PAYMENT_CSV_NOTE_SIZE];
 };
 extern const struct schema document_gap_schema;
 typedef void document_gap_seen(void *context, const struct document_gap *gap);
-// Calls `seen` for each gap of a coin that touches the period, the oldest first. Call it after the
-// payments are read, because that read may be the first to meet damage.
+// Calls `seen` for each gap of a coin that touches the period or begins in the hour after it, the
+// oldest first. Call it after the payments are read, because that read may be the first to meet
+// damage.
 void document_each_gap(const struct document_sources *sources, enum coin coin,
                        const struct document_period *period, document_gap_seen *seen,
                        void *context);

@@ -25,7 +25,9 @@ UNIT_TEST(documents_have_the_gaps_of_the_requested_days, node_fixture_set_up,
     } cases[] = {
         {"\"until\":\"2020-06-29\"", 0},
         {"\"until\":\"2020-06-30\"", 1},
-        {"\"until\":\"2020-06-30\",\"zone\":\"Europe/London\"", 0},
+        // In London, the hour before the gap is in June. In Berlin, it is not.
+        {"\"until\":\"2020-06-30\",\"zone\":\"Europe/London\"", 1},
+        {"\"until\":\"2020-06-30\",\"zone\":\"Europe/Berlin\"", 0},
         {"\"since\":\"2020-07\",\"until\":\"2020-07\",\"zone\":\"Europe/London\"", 1},
         {"\"since\":\"2020-07\",\"until\":\"2020-07\"", 0},
     };
@@ -74,6 +76,21 @@ UNIT_TEST(file_states_a_gap_in_a_row_with_all_columns_and_no_amount, node_fixtur
         strstr(text, " from 2020-07-01 00:10:00 to 2020-07-01 00:20:00 may be missing"));
     assert_string_equal(strrchr(text, '.'), ".,,,,,,,,,\r\n");
     buffer_clear(&out);
+}
+
+UNIT_TEST(text_of_each_gap_is_whole, node_fixture_set_up, node_fixture_tear_down)
+{
+    struct node_fixture *fixture = *state;
+    struct answer answer;
+    for (enum gap_cause cause = 0; cause < GAP_CAUSES_COUNT; cause++)
+        ledger_add_gap(fixture->node.books.ledger, COIN_OWN,
+                       &(struct gap){cause, gap.since_s, gap.until_s});
+    ask(&fixture->node, &answer, "{\"command\":\"payees\",\"until\":\"2020\"}");
+    struct json_value gaps = json_get(answer.root, "gaps");
+    assert_int_equal(json_size(gaps), GAP_CAUSES_COUNT);
+    for (struct json_value row = json_first(gaps); json_exists(row); row = json_next(row))
+        assert_text_has(row, "text", "as well.");
+    answer_clear(&answer);
 }
 
 static size_t count_notes(struct node_fixture *fixture, const char *since)
