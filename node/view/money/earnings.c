@@ -181,12 +181,13 @@ static double aux_part_here(const struct view *view)
     return mined_block(view, COIN_AUX).work > 0 ? 1 : 0;
 }
 
-static void add_rates(struct address_rates *rates, const struct miner_view *miner)
+// `fee` comes from view_fee_hashrate, which visits all customers, so callers ask for it only once.
+static void add_rates(struct address_rates *rates, const struct miner_view *miner, double fee)
 {
     struct view_parts parts = view_parts(rates->view, &miner->payout, RATE_1H);
     double all = miner->figures.hashrates[RATE_1H], recent = miner->figures.hashrates[RATE_10M];
     double kept = parts.pool - view_fee_part(rates->view, &miner->payout, RATE_1H);
-    double fee = view_fee_hashrate(rates->view, miner, RATE_1H), shared = all * kept + fee;
+    double shared = all * kept + fee;
     rates->shared.hashrate += shared;
     rates->shared.part += view_credit_part(rates->view, &miner->payout);
     // After a pause, the hour's average is too low.
@@ -217,7 +218,7 @@ static void add_connected(void *context, const struct miner_view *miner)
         rates->sums.solo += all * parts.solo;
     }
     if (++rates->count <= ADDRESSES_MAX)
-        add_rates(rates, miner);
+        add_rates(rates, miner, fee);
 }
 
 static void add_own_odds(struct view_income *income, const struct view *view,
@@ -276,7 +277,7 @@ static struct address_rates read_rates(const struct view *view, const struct min
                                        const struct view_credited *credited)
 {
     struct address_rates rates = {.view = view};
-    add_rates(&rates, miner);
+    add_rates(&rates, miner, view_fee_hashrate(view, miner, RATE_1H));
     if (credited->is_elsewhere)
         rates.shared.hashrate = fmax(rates.shared.hashrate, credited->pace.hashrate);
     if (rates.shared.hashrate == 0)
