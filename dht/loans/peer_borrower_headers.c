@@ -41,10 +41,12 @@ static void send_request(const struct peer_borrower *borrower, uint32_t peer,
     struct hash256 ids[CHAIN_LOCATOR_MAX];
     size_t count = chain->header_locator(chain->context, ids);
     // If the best header has changed, other peers may have brought thousands of headers after
-    // `last`. Passing them again would take a second for each HEADERS_FEW.
-    if (!hash_equal(&ids[0], &fetch->best))
+    // `last`. Passing them again would take a second for each HEADERS_FEW. But a fetch that still
+    // brings new headers keeps its place, which may be far along a side branch.
+    if (!fetch->was_new && !hash_equal(&ids[0], &fetch->best)) {
         fetch->last = (struct hash256){};
-    fetch->best = ids[0];
+        fetch->best = ids[0];
+    }
     if (!hash_is_zero(&fetch->last)) // it may be on a branch that the locator leaves out
         ids[0] = fetch->last;
     const struct peer_message request = {.type = PEER_GET_HEADERS,
@@ -92,7 +94,8 @@ static void use_answer(struct peer_borrower *borrower, struct loan *loan,
     bool is_full = headers->size == fetch->requested * CHAIN_HEADER_SIZE;
     bool is_new = add(borrower, loan->peer.number, headers, &last, now);
     *fetch = (struct header_fetch){.again_at = mono_after(now.mono, is_new ? 0 : USELESS_MS),
-                                   .best = fetch->best};
+                                   .best = fetch->best,
+                                   .was_new = is_new};
     borrower->has_news = true;
     // Far below the tip the locator is sparse, so a full answer can end before a deep fork begins.
     if (is_full)

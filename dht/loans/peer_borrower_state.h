@@ -17,7 +17,8 @@ struct header_fetch {
     size_t requested;          // headers in the open request; 0: there is none
     struct mono_time again_at; // time of the next request
     struct hash256 last;       // last header of the previous answer if it was full; else zeros
-    struct hash256 best;       // the own best header at the last request
+    struct hash256 best;       // the own best header when `last` was last dropped
+    bool was_new;              // the previous answer brought new headers
 };
 
 struct loan {

@@ -73,7 +73,7 @@ static bool has_header(void *context, const struct hash256 *id)
 static size_t header_locator(void *context, struct hash256 *ids)
 {
     const struct toy_party *party = party_of(context);
-    ids[0] = *id_at(party, party->has_heavier_branch ? 0 : party->height);
+    ids[0] = *id_at(party, party->has_heavier_branch ? party->heavier_mark : party->height);
     ids[1] = *id_at(party, 0);
     return 2;
 }

@@ -32,6 +32,7 @@ struct toy_party {
     bool spoils_headers;         // it sends invalid headers
     bool hides_headers;          // its answers contain no headers
     bool has_heavier_branch;     // its locator leaves out the headers of the toy coin
+    uint32_t heavier_mark;       // the header at this height stands for the tip of that branch
     struct mono_time answers_at; // its disk reads return FOUND_LATER until then
     struct mono_time ready_at;   // when the hashes that it computes ahead are ready
     unsigned hashed_ahead, header_answers;

@@ -60,6 +60,21 @@ UNIT_TEST(long_branch_beside_the_best_one_is_fetched_to_its_end)
     loans_close(&loans);
 }
 
+UNIT_TEST(fetch_of_a_long_branch_goes_on_when_the_best_one_grows)
+{
+    struct loans loans = loans_open(1, 0);
+    loans.borrower->has_heavier_branch = true;
+    loans_move(toy_party(loans.toynet, 0), TOY_HEADERS_MAX - 1);
+    network_borrow(loans.borrower->node->network, COIN_OWN, true);
+    for (unsigned i = 0; i < SOON_MS && loans.borrower->height < CHAIN_HEADERS_MAX; i++)
+        net_run(loans.toynet, 1);
+    assert_in_range(loans.borrower->height, CHAIN_HEADERS_MAX, TOY_HEADERS_MAX - 2);
+    loans.borrower->heavier_mark = 1;
+    net_run(loans.toynet, SOON_MS);
+    assert_int_equal(loans.borrower->height, TOY_HEADERS_MAX - 1);
+    loans_close(&loans);
+}
+
 // A sync brings the headers up to `height` while the loan's first request is under way.
 static void borrow_during_sync(struct loans *loans, uint32_t height)
 {
