@@ -374,7 +374,7 @@ static const struct column own_columns[] = {
     LIST("coins", put_coins, coin_schema, "Those of the pool, then those of earlier pools."),
     COLUMN("payees_count", own_page, payees_count, COUNT, "Paid addresses, counted in each coin."),
     LIST("payees", put_payees, payee_schema, "The first hundred of them, by coin."),
-    LIST("gaps", put_gaps, document_gap_schema, "In the requested days."),
+    LIST("gaps", put_gaps, document_gap_schema, "In the requested days or the hour after."),
     LIST("notes", put_notes, payment_csv_note_schema, "What else a reader must know."),
     LIST("payments", put_payments, payment_schema,
          "A page, the newest first. It exceeds `limit` to complete its last second."),

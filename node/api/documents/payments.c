@@ -252,7 +252,7 @@ static const struct column payments_columns[] = {
          "Addresses of the other chain that miners have named with this one, or that the owner has "
          "added. A payout address that the owner mines with has none from other miners."),
     LIST("gaps", put_gaps, document_gap_schema,
-         "In the requested days; for a payout address those of both coins."),
+         "In the requested days or the hour after; for a payout address those of both coins."),
     LIST("notes", put_notes, payment_csv_note_schema,
          "What else a reader must know about these sums."),
     LIST("payments", put_page_payments, payment_schema,

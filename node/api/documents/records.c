@@ -320,7 +320,8 @@ static const struct column payees_columns[] = {
     LIST("payees", put_page_payees, payee_schema, "A hundred at most, ordered by script."),
     COLUMN("has_more", payees_page, scripts.has_more, BOOL,
            "True: request the next page with the last address as `after`."),
-    LIST("gaps", put_page_gaps, document_gap_schema, "Of this coin, in the requested days."),
+    LIST("gaps", put_page_gaps, document_gap_schema,
+         "Of this coin, in the requested days or the hour after."),
 };
 static const struct schema payees_schema = SCHEMA(payees_page, payees_columns, .name = "Payees");
 

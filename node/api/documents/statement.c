@@ -393,8 +393,8 @@ static void write_scope(const struct document_sources *sources, const struct doc
     static const char warning[] =
         " The share-chain credits more work to the address in this period, so it has also mined at "
         "other nodes, or records are missing here. Add that work before you divide a sum.";
-    static const char gap[] =
-        " The records of payments have a gap in this period, so the sum may be too low.";
+    static const char gap[] = " The records of payments have a gap in or just after this period, "
+                              "so the sum may be too low.";
     char node[DOCUMENT_THIS_NODE_SIZE];
     document_this_node(sources, call, node);
     snprintf(out, SCOPE_SIZE, "This statement covers only %s.%s%s", node,
@@ -456,7 +456,7 @@ static const struct column statement_columns[] = {
     COLUMN_NODE(statement_page, node),
     COLUMN("is_incomplete", statement_page, is_incomplete, BOOL,
            "True if the share-chain shows that the address has also mined elsewhere in the period, "
-           "or if the sum is \"paid\" and the records of payments have a gap in it."),
+           "or if the sum is \"paid\" and the records of payments have a gap in or just after it."),
     COLUMN("scope", statement_page, scope, TEXT,
            "What the statement covers, with a warning if it is incomplete."),
     LIST("workers", put_portions, portion_schema, "Workers or groups by name."),
