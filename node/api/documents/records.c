@@ -87,7 +87,7 @@ const struct schema document_gap_schema =
            .doc = "A time in which the records of payments may be incomplete.");
 
 // Blocks and clocks can have wrong times, so a missing payment may be dated before its gap.
-static constexpr int64_t GAP_LEAD_S = 3600;
+#define GAP_LEAD_S 3600
 
 static void write_gap_text(const struct gap *gap, const char *coin, const struct zone *zone,
                            char out[PAYMENT_CSV_NOTE_SIZE])
